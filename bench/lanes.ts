@@ -9,13 +9,12 @@ import { BufferPool } from "../protocol/src/base/buffer-pool.ts";
 import { LentBuffers } from "../src/base/lent-buffers.ts";
 import { grpcPeers } from "../src/net/peers.ts";
 import { tcpSockets } from "../src/net/sockets.ts";
-import { acceptBulk, dialBulk } from "../src/runtime/peer-bulk.ts";
-import { BULK_BEGINS } from "../src/runtime/peer-bulk-hello.ts";
+import { acceptBulk, BULK_PREFIX, dialBulk } from "../src/runtime/peers/bulk-stream.ts";
 import {
   decodePeerMessage,
   PEER_MESSAGE_BYTES_MAX,
   peerMessageParts,
-} from "../src/runtime/peer-envelope.ts";
+} from "../src/runtime/peers/message-codec.ts";
 import type { Connection, ConnectionEvents } from "../src/runtime/ports.ts";
 import type { PeerDialEvents, PeerStream, PeerStreamEvents } from "../src/runtime/ports.ts";
 import { realClock } from "../protocol/src/adapters/clock.ts";
@@ -84,7 +83,7 @@ function receive(way: string): void {
     return {
       bytes: (chunk) => {
         if (events !== undefined) return events.bytes(chunk);
-        const rest = chunk.subarray(BULK_BEGINS.length);
+        const rest = chunk.subarray(BULK_PREFIX.length);
         events = acceptBulk(ports, each, rest, self, (_, stream) => receiving(stream));
       },
       drained: () => events?.drained(),

@@ -4,9 +4,9 @@
 import module from "node:module";
 import { homedir } from "node:os";
 import { isAbsolute, join } from "node:path";
-import { whyTooOld } from "./base/node-version.ts";
+import { nodeVersionProblem } from "./base/node-version.ts";
 
-const problem = whyTooOld(process.versions.node);
+const problem = nodeVersionProblem(process.versions.node);
 if (problem !== undefined) {
   process.stderr.write(`${problem}\n`);
   process.exitCode = 1;

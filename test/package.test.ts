@@ -9,7 +9,7 @@ import { after, before, describe, it } from "node:test";
 import type { BuildOptions } from "esbuild";
 import { build } from "esbuild";
 import * as library from "../src/library/index.ts";
-import { whyTooOld } from "../src/base/node-version.ts";
+import { nodeVersionProblem } from "../src/base/node-version.ts";
 import { products } from "../tools/products.ts";
 import { Project } from "./support/installed-package.ts";
 import { runProgram } from "./support/node-process.ts";
@@ -295,10 +295,13 @@ describe("types of the package", () => {
 describe("an older Node", () => {
   it("is told what is needed", () => {
     for (const version of ["22.15.0", "22.23.1", "23.8.0", "24.0.0", "100.1.0"]) {
-      assert.equal(whyTooOld(version), undefined);
+      assert.equal(nodeVersionProblem(version), undefined);
     }
     for (const version of ["4.9.1", "20.20.2", "22.14.9", "23.0.0", "23.7.0"]) {
-      assert.match(whyTooOld(version)!, new RegExp(`needs .*, but this is Node ${version}\\.$`));
+      assert.match(
+        nodeVersionProblem(version)!,
+        new RegExp(`needs .*, but this is Node ${version}\\.$`),
+      );
     }
   });
 

@@ -2,7 +2,7 @@
 // unpacks it, packed again and sent back.
 
 import { grpcPeers } from "../../src/net/peers.ts";
-import { decodePeerMessage, encodePeerMessage } from "../../src/runtime/peer-envelope.ts";
+import { decodePeerMessage, encodePeerMessage } from "../../src/runtime/peers/message-codec.ts";
 import { echoOptions } from "./round-trips.ts";
 
 const address = { host: "127.0.0.1", port: 0 };

@@ -8,7 +8,7 @@ import {
   decodePeerMessage,
   encodePeerMessage,
   PEER_MESSAGE_BYTES_MAX,
-} from "../../src/runtime/peer-envelope.ts";
+} from "../../src/runtime/peers/message-codec.ts";
 import type { PeersOptions, PeerStream } from "../../src/runtime/ports.ts";
 
 export function echoOptions(nodeId: number): PeersOptions {

@@ -76,7 +76,7 @@ function crossingMs(prng: Prng): number {
 export class SimLinks implements Links {
   readonly workerIndex: number;
   readonly workerCount: number;
-  readonly asideIndex: number;
+  readonly metadataWorkerIndex: number;
   private readonly ports: (SimPort | undefined)[] = [];
   private events: LinkEvents | undefined;
 
@@ -90,7 +90,7 @@ export class SimLinks implements Links {
   ) {
     this.workerIndex = workerIndex;
     this.workerCount = workerCount;
-    this.asideIndex = hasAside ? workerCount : 0;
+    this.metadataWorkerIndex = hasAside ? workerCount : 0;
     for (const [other, port] of linked) this.ports[other] = port;
   }
 

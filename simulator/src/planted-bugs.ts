@@ -319,7 +319,7 @@ export const plantedBugs: readonly PlantedBug[] = [
       links: {
         workerIndex: links.workerIndex,
         workerCount: links.workerCount,
-        asideIndex: links.asideIndex,
+        metadataWorkerIndex: links.metadataWorkerIndex,
         isUp: (workerIndex) => links.isUp(workerIndex),
         subscribe: (events) => links.subscribe(events),
         post: (workerIndex, envelope) => {

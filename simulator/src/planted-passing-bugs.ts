@@ -1,7 +1,7 @@
 // Planted bugs that take what passes for final: planted-bugs.ts has the rest.
 
 import { Lifecycle } from "../../src/actors/partition/lifecycle.ts";
-import { Patience } from "../../src/runtime/patient-disk.ts";
+import { DiskRetrier } from "../../src/runtime/retrying-disk.ts";
 import type { PlantedBug } from "./planted-bugs.ts";
 import { replaceMethod } from "./replace-method.ts";
 
@@ -10,7 +10,7 @@ export const passingBugs: readonly PlantedBug[] = [
     name: "shortage-taken-for-final",
     what: "a file operation for which no descriptor was free is not tried again",
     provoke: { faults: { shortage: 300 } },
-    plant: () => replaceMethod(Patience.prototype, "mayPass", () => () => false),
+    plant: () => replaceMethod(DiskRetrier.prototype, "isTransient", () => () => false),
   },
   {
     name: "opened-once",

@@ -148,7 +148,7 @@ export class SimNode {
     const options = {
       config: this.config,
       workerCount,
-      hasAside: this.options.hasAside === true,
+      hasMetadataWorker: this.options.hasAside === true,
       readyWithinMs: READY_WITHIN_MS,
       dataOutlivesWorkers: true,
       workerExtras: {},

@@ -46,7 +46,7 @@ export function shared(step: Step<null>): Step<null> {
     state = "running";
     step(() => {
       state = "done";
-      for (const tell of waiting.splice(0)) tell(null);
+      for (const resume of waiting.splice(0)) resume(null);
     });
   };
 }

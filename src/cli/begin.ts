@@ -3,7 +3,7 @@
 // possible.
 
 import { availableParallelism } from "node:os";
-import { allowGivingMemoryBack } from "../runtime/threads/memory-after-start.ts";
+import { allowHeapShrinking } from "../runtime/threads/memory-after-start.ts";
 import type { WorkerPool } from "../runtime/threads/worker-pool.ts";
 import type { Arguments } from "./arguments.ts";
 import { parseArguments } from "./arguments.ts";
@@ -31,7 +31,7 @@ export function defaultWorkers(): number {
  */
 export async function threadsAhead(parsed: Arguments): Promise<WorkerPool | undefined> {
   if (parsed.command !== "start" || parsed.check !== null) return undefined;
-  allowGivingMemoryBack();
+  allowHeapShrinking();
   if (parsed.propertiesFile !== null || parsed.readsEnvironment) return undefined;
   if (parsed.settings.some(([key]) => key.startsWith("controller."))) return undefined;
   const workers = parsed.workers ?? defaultWorkers();

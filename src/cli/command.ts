@@ -9,7 +9,7 @@ import { StartRefused } from "../base/start-refused.ts";
 import { bootstrapAddress } from "../../protocol/src/base/bootstrap-address.ts";
 import { startNode } from "../start/start-node.ts";
 import type { WorkerPool } from "../runtime/threads/worker-pool.ts";
-import { giveMemoryBackAfterStart } from "../runtime/threads/memory-after-start.ts";
+import { shrinkHeapAfterStart } from "../runtime/threads/memory-after-start.ts";
 import type { Arguments, StartArguments } from "./arguments.ts";
 import { usage } from "./arguments.ts";
 import { Shutdown } from "./signals.ts";
@@ -92,7 +92,7 @@ async function run(
     throw error;
   }
   shutdown.ready();
-  giveMemoryBackAfterStart();
+  shrinkHeapAfterStart();
   const address = bootstrapAddress(node.address);
   process.stdout.write(`Gofka ${version()} ready at ${address}${await quorumOf(node, config)}\n`);
   if (isatty(2)) process.stderr.write(hint(address, config.logDirectory));

@@ -14,8 +14,8 @@ import { Script } from "node:vm";
 import { threadId } from "node:worker_threads";
 import {
   compileCacheFolder,
-  startIsOver,
-  takeCompileCacheOver,
+  startupFinished,
+  inheritCompileCache,
 } from "../runtime/threads/compile-cache.ts";
 
 type Exports = Readonly<Record<string, unknown>>;
@@ -27,7 +27,7 @@ export function loadKept(folder: string, name: string): Exports {
   const file = join(folder, name);
   const known = loaded.get(file);
   if (known !== undefined) return known;
-  takeCompileCacheOver();
+  inheritCompileCache();
   const module: { exports: Exports } = { exports: {} };
   const run = compile(file).runInThisContext() as (...given: unknown[]) => void;
   run(module.exports, createRequire(file), module, file, folder);
@@ -48,7 +48,7 @@ function compile(file: string): Script {
   const isTaken = cachedData !== undefined && script.cachedDataRejected !== true;
   const flags = cachedDataVersionTag();
   if (!isTaken) {
-    startIsOver.subscribe(() => {
+    startupFinished.subscribe(() => {
       // V8 would reject the cache at the next startup if the flags have changed since this one.
       if (cachedDataVersionTag() === flags) keep(kept, script.createCachedData());
     });

@@ -10,7 +10,7 @@
 import module from "node:module";
 import { fileURLToPath } from "node:url";
 import type * as index from "./index.ts";
-import { whyTooOld } from "../base/node-version.ts";
+import { nodeVersionProblem } from "../base/node-version.ts";
 
 type Library = typeof index;
 
@@ -24,7 +24,7 @@ export const { Gofka, StartRefused } = library();
 function library(): Library {
   const required = fileOfRequire();
   if (own !== required) return load(required) as Library;
-  const problem = whyTooOld(process.versions.node);
+  const problem = nodeVersionProblem(process.versions.node);
   if (problem !== undefined) throw new Error(problem);
   return load("./library.cjs") as Library;
 }

@@ -22,8 +22,10 @@ import type {
   PeerStreamEvents,
   SocketAddress,
 } from "../runtime/ports.ts";
+import type { Grpc } from "./grpc.ts";
 import {
   channelOptions,
+  dialCredentials,
   dialOptions,
   faultOfStatus,
   helloFrom,
@@ -32,10 +34,8 @@ import {
   methodOf,
   targetOf,
 } from "./grpc.ts";
-import type { Grpc } from "./grpc.ts";
-import { knock } from "./knock.ts";
+import { probe } from "./probe.ts";
 import { plainAddress } from "../../protocol/src/adapters/tcp.ts";
-import { dialCredentials } from "./peer-tls.ts";
 import { TcpListener } from "./tcp-listener.ts";
 
 /** `send` returns false above the high-water mark, and `drained` fires at the low-water mark. */
@@ -61,7 +61,7 @@ class Stream implements PeerStream {
   private readonly cancel: () => void;
   private readonly messageBytesMax: number;
   private waitingBytes = 0;
-  private asksForPatience = false;
+  private isFull = false;
   private over = false;
   /** Set when this side has closed the stream gracefully. */
   ending = false;
@@ -85,8 +85,8 @@ class Stream implements PeerStream {
     }
     this.waitingBytes += byteLength;
     this.call.write(bytes, () => this.sent(byteLength));
-    if (this.waitingBytes > HIGH_WATER_BYTES) this.asksForPatience = true;
-    return !this.asksForPatience;
+    if (this.waitingBytes > HIGH_WATER_BYTES) this.isFull = true;
+    return !this.isFull;
   }
 
   close(): void {
@@ -115,8 +115,8 @@ class Stream implements PeerStream {
 
   private sent(byteLength: number): void {
     this.waitingBytes -= byteLength;
-    if (!this.asksForPatience || this.waitingBytes > LOW_WATER_BYTES || this.over) return;
-    this.asksForPatience = false;
+    if (!this.isFull || this.waitingBytes > LOW_WATER_BYTES || this.over) return;
+    this.isFull = false;
     this.events?.drained();
   }
 }
@@ -251,15 +251,15 @@ async function open(
   if (!found.ok) return events.closed(found);
   const address = targetOf(to);
   let certified: number | null = null;
-  let dialled: Awaited<ReturnType<typeof dialCredentials>>;
+  let dialed: Awaited<ReturnType<typeof dialCredentials>>;
   try {
-    dialled = await dialCredentials(grpc, tls, to.host, (nodeId) => (certified = nodeId));
+    dialed = await dialCredentials(grpc, tls, to.host, (nodeId) => (certified = nodeId));
   } catch (error) {
     return events.closed(failure("refused", (error as Error).message));
   }
-  const client = new grpc.Client(address, dialled.credentials, {
+  const client = new grpc.Client(address, dialed.credentials, {
     ...dialOptions(lane, options),
-    ...dialled.options,
+    ...dialed.options,
   });
   const call = client.makeBidiStreamRequest(
     methodOf(lane),
@@ -305,7 +305,7 @@ async function open(
 }
 
 function reachedBy(to: SocketAddress): Promise<Outcome<null>> {
-  return new Promise((resolve) => knock(to, resolve));
+  return new Promise((resolve) => probe(to, resolve));
 }
 
 /** If `tls` is null, connections are plaintext and peers aren't authenticated. */

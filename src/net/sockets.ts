@@ -3,8 +3,7 @@
 import { subjectOf } from "../base/distinguished-name.ts";
 import { nodeIdIn } from "../../protocol/src/base/node-certificate.ts";
 import type { Listener, ListenerEvents, NodeSockets } from "../runtime/ports.ts";
-import { holdAddress } from "./held-address.ts";
-import { machineName } from "./machine-name.ts";
+import { holdAddress, machineName } from "./addresses.ts";
 import type { TcpListenOptions } from "./tcp-listener.ts";
 import { TcpListener } from "./tcp-listener.ts";
 import { plainAddress, TcpConnection, tcpDialer } from "../../protocol/src/adapters/tcp.ts";
@@ -16,9 +15,9 @@ function listen(options: TcpListenOptions, events: ListenerEvents): Listener {
     connection.tell(events.connection(connection));
   const listener = new TcpListener(options, {
     ...events,
-    accepted(socket, certificate, door) {
+    accepted(socket, certificate, gate) {
       const certifiedName = certificate === null ? null : subjectOf(certificate);
-      present(new TcpConnection(socket, { certifiedName }, door));
+      present(new TcpConnection(socket, { certifiedName }, gate));
     },
     nodeAccepted(socket, certificate) {
       const certifiedNode = certificate === null ? null : nodeIdIn(certificate);

@@ -8,10 +8,9 @@ import { setImmediate, wallMs } from "../../protocol/src/base/timers.ts";
 import type { TlsSettings } from "../../protocol/src/base/tls-settings.ts";
 import type { Listener, ListenerEvents, ListenOptions, SocketAddress } from "../runtime/ports.ts";
 import { socketFault } from "../../protocol/src/adapters/fault-codes.ts";
-import { EVERY_ADDRESS, EVERY_IPV4, listenAddresses } from "./listen-addresses.ts";
-import type { NodeDoor } from "./node-door.ts";
+import { EVERY_ADDRESS, EVERY_IPV4, listenAddresses } from "./addresses.ts";
+import type { NodeTlsGate, TlsAcceptor } from "./tls-server.ts";
 import { socketOptions } from "../../protocol/src/adapters/tcp.ts";
-import type { TlsGuard } from "./tls-server.ts";
 
 /** Connections that can wait in the kernel to be accepted. */
 const BACKLOG = 511;
@@ -32,7 +31,7 @@ export type TcpListenerEvents = Omit<ListenerEvents, "connection"> & {
   /**
    * `gate` is set on a plaintext listener, where the first bytes may still start the nodes' TLS.
    */
-  accepted(socket: Socket, certificate: Uint8Array | null, door: NodeDoor | undefined): void;
+  accepted(socket: Socket, certificate: Uint8Array | null, gate: NodeTlsGate | undefined): void;
   /** Called for connections that used `nodeTls`. */
   nodeAccepted?: Accepted;
 };
@@ -50,8 +49,8 @@ export class TcpListener implements Listener {
   readonly #options: TcpListenOptions;
   readonly #events: TcpListenerEvents;
   #servers: Server[] = [];
-  #guard: TlsGuard | undefined;
-  #door: NodeDoor | undefined;
+  #guard: TlsAcceptor | undefined;
+  #gate: NodeTlsGate | undefined;
   #isClosed = false;
 
   constructor(options: TcpListenOptions, events: TcpListenerEvents) {
@@ -82,7 +81,7 @@ export class TcpListener implements Listener {
   close(done: () => void): void {
     this.#isClosed = true;
     this.#guard?.close();
-    this.#door?.close();
+    this.#gate?.close();
     this.#closeAll();
     setImmediate(done);
   }
@@ -91,32 +90,31 @@ export class TcpListener implements Listener {
   async #readTls(): Promise<Outcome<unknown>> {
     const { tls, nodeTls, isForNodes = false } = this.#options;
     if (tls === undefined && nodeTls === undefined) return success(null);
-    const [{ readTls }, { TlsGuard }, { NodeDoor }] = await Promise.all([
+    const [{ readTls }, { NodeTlsGate, TlsAcceptor }] = await Promise.all([
       import("./tls-material.ts"),
       import("./tls-server.ts"),
-      import("./node-door.ts"),
     ]);
     if (this.#isClosed) return success(null);
     const guardOf = (
       settings: TlsSettings,
-      whose: "client" | "node",
-      events: ConstructorParameters<typeof TlsGuard>[2] = this.#events,
-    ): Outcome<TlsGuard> => {
+      peerKind: "client" | "node",
+      events: ConstructorParameters<typeof TlsAcceptor>[2] = this.#events,
+    ): Outcome<TlsAcceptor> => {
       const read = readTls(settings, wallMs());
-      return read.ok ? success(new TlsGuard(settings, read.value, events, whose)) : read;
+      return read.ok ? success(new TlsAcceptor(settings, read.value, events, peerKind)) : read;
     };
     if (nodeTls !== undefined) {
       // The listener for nodes already reports when these files are replaced.
       const { renewed: _, ...events } = this.#events;
       const guard = guardOf(nodeTls, "node", events);
       if (!guard.ok) return guard;
-      const accepted: Accepted = (...shown) => this.#events.nodeAccepted?.(...shown);
-      this.#door = new NodeDoor(guard.value, socketOptions, accepted);
+      const accepted: Accepted = (...args) => this.#events.nodeAccepted?.(...args);
+      this.#gate = new NodeTlsGate(guard.value, socketOptions, accepted);
     }
     if (tls === undefined) return success(null);
     const guard = guardOf(tls, isForNodes ? "node" : "client");
     if (guard.ok) this.#guard = guard.value;
-    else this.#door?.close();
+    else this.#gate?.close();
     return guard;
   }
 
@@ -173,14 +171,14 @@ export class TcpListener implements Listener {
     const { protocols } = this.#options;
     if (this.#guard === undefined) {
       return createServer(socketOptions, (socket) =>
-        this.#events.accepted(socket, null, this.#door),
+        this.#events.accepted(socket, null, this.#gate),
       );
     }
     const options = { ...socketOptions, ...(protocols && { ALPNProtocols: [...protocols] }) };
     const guarded = this.#guard.createServer(options, (socket, certificate) =>
       this.#events.accepted(socket, certificate, undefined),
     );
-    return this.#door?.before(guarded, this.#guard) ?? guarded;
+    return this.#gate?.before(guarded, this.#guard) ?? guarded;
   }
 }
 

@@ -3,11 +3,11 @@
 
 import { constants, createPrivateKey, X509Certificate } from "node:crypto";
 import type { SecureContextOptions } from "node:tls";
-import { subjectOf } from "../base/distinguished-name.ts";
+import { readStore, UnusableStore } from "../../protocol/src/adapters/key-store.ts";
 import type { Outcome } from "../../protocol/src/base/outcome.ts";
 import { failure, success } from "../../protocol/src/base/outcome.ts";
 import type { TlsSettings } from "../../protocol/src/base/tls-settings.ts";
-import { readStore, UnusableStore } from "../../protocol/src/adapters/key-store.ts";
+import { subjectOf } from "../base/distinguished-name.ts";
 
 export type TlsMaterial = {
   readonly context: SecureContextOptions;
@@ -89,12 +89,13 @@ function inOrder(texts: readonly string[], key: ReturnType<typeof unlocked>): X5
 
 function doubtOf({ validFrom, validTo }: X509Certificate, nowMs: number): string | null {
   if (nowMs > Date.parse(validTo)) return `the node's certificate has expired: ${validTo}`;
-  if (nowMs < Date.parse(validFrom)) return `the node's certificate is not valid until ${validFrom}`;
+  if (nowMs < Date.parse(validFrom))
+    return `the node's certificate is not valid until ${validFrom}`;
   return null;
 }
 
 /** Returns why `after` can't replace `before` (Kafka's `CertificateEntries.ensureCompatible`). */
-export function changeRefused(
+function changeRefused(
   { mayChange }: TlsSettings,
   before: X509Certificate,
   after: X509Certificate,
@@ -120,4 +121,31 @@ export function renewalRefused(
 
 function hostsOf({ subjectAltName }: X509Certificate): readonly string[] {
   return subjectAltName?.split(", ") ?? [];
+}
+
+// Tracks when the listeners' certificates expire. Rereads the files on every call, but ignores a
+// replacement that the listener would refuse, since the old certificate then stays in use.
+
+type Listener = { readonly listener: string; readonly tls: TlsSettings };
+
+export class ListenerCertificates {
+  readonly #listeners: readonly Listener[];
+  readonly #shown = new Map<string, TlsMaterial>();
+
+  constructor(listeners: readonly Listener[], nowMs: number) {
+    this.#listeners = listeners;
+    this.ends(nowMs);
+  }
+
+  ends(nowMs: number): readonly { readonly listener: string; readonly expiresMs: number }[] {
+    for (const { listener, tls } of this.#listeners) {
+      const read = readTls(tls, nowMs);
+      const before = this.#shown.get(listener);
+      if (!read.ok || (before && renewalRefused(tls, before, read.value) !== undefined)) continue;
+      this.#shown.set(listener, read.value);
+    }
+    return [...this.#shown].map(([listener, { certificate }]) => {
+      return { listener, expiresMs: Date.parse(certificate.validTo) };
+    });
+  }
 }

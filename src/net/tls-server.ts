@@ -7,16 +7,18 @@
 import type { X509Certificate } from "node:crypto";
 import { statSync, unwatchFile, watchFile } from "node:fs";
 import type { Server, ServerOpts, Socket } from "node:net";
+import { createServer } from "node:net";
 import type { Server as TlsServer, TlsOptions, TLSSocket } from "node:tls";
+import { plainAddress } from "../../protocol/src/adapters/tcp.ts";
+import { NODE_TLS_BEGINS } from "../../protocol/src/base/node-certificate.ts";
 import { failure, success } from "../../protocol/src/base/outcome.ts";
 import { clearTimeout, monotonicMs, setTimeout, wallMs } from "../../protocol/src/base/timers.ts";
 import type { TlsSettings } from "../../protocol/src/base/tls-settings.ts";
+import { subjectOf } from "../base/distinguished-name.ts";
 import type { ListenerEvents } from "../runtime/ports.ts";
-import { plainAddress } from "../../protocol/src/adapters/tcp.ts";
 import type { Accepted } from "./tcp-listener.ts";
 import type { TlsMaterial } from "./tls-material.ts";
 import { readTls, renewalRefused } from "./tls-material.ts";
-import { TOO_LONG, whyNoClient, whyNoNode, whyNoTls } from "./tls-refusals.ts";
 
 const HANDSHAKE_MS = 10_000;
 /**
@@ -24,10 +26,10 @@ const HANDSHAKE_MS = 10_000;
  * dropped if it has had `ENOUGH_MS`. Otherwise the newest is.
  */
 const HANDSHAKES_MAX = 2_048;
-const HANDSHAKES_OF_ONE_MAX = 512;
+const HANDSHAKES_PER_ADDRESS_MAX = 512;
 const ENOUGH_MS = 2_000;
 /** Poll interval for the files. Watching would miss a symlink swap, which Kubernetes uses. */
-const LOOK_EVERY_MS = 1_000;
+const POLL_EVERY_MS = 1_000;
 /**
  * Wait after a change, because the key and the certificates may be replaced one after the other.
  */
@@ -39,19 +41,19 @@ const LATER_MS_MAX = 24 * 60 * 60 * 1000;
 
 type Handshake = { readonly address: string; readonly socket: Socket; readonly sinceMs: number };
 
-export class TlsGuard {
+export class TlsAcceptor {
   readonly #settings: TlsSettings;
   readonly #events: Pick<ListenerEvents, "refused" | "renewed">;
   readonly #servers = new Set<TlsServer>();
   /** Clients authenticate as the settings require. Nodes always need a certificate. */
-  readonly #whose: "client" | "node";
+  readonly #peerKind: "client" | "node";
   readonly #handshakeMs: number;
   readonly #files: readonly string[];
   /** Handshakes in progress, by address and port. */
-  readonly #shaking = new Map<string, Handshake>();
-  readonly #shakingOf = new Map<string, number>();
+  readonly #handshakes = new Map<string, Handshake>();
+  readonly #handshakesByAddress = new Map<string, number>();
   /** The certificates that clients have presented. */
-  readonly #shown = new WeakMap<TLSSocket, X509Certificate | undefined>();
+  readonly #peerCertificates = new WeakMap<TLSSocket, X509Certificate | undefined>();
   #material: TlsMaterial;
   #settling: NodeJS.Timeout | undefined;
 
@@ -59,11 +61,11 @@ export class TlsGuard {
     settings: TlsSettings,
     material: TlsMaterial,
     events: Pick<ListenerEvents, "refused" | "renewed">,
-    whose: "client" | "node",
+    peerKind: "client" | "node",
     handshakeMs = HANDSHAKE_MS,
   ) {
     this.#handshakeMs = handshakeMs;
-    this.#whose = whose;
+    this.#peerKind = peerKind;
     this.#settings = settings;
     this.#material = material;
     this.#events = events;
@@ -71,18 +73,18 @@ export class TlsGuard {
     const files = sources.flatMap((each) => (each !== null && "file" in each ? [each.file] : []));
     this.#files = [...new Set(files)];
     for (const file of this.#files) {
-      watchFile(file, { interval: LOOK_EVERY_MS, persistent: false }, this.#fileChanged);
+      watchFile(file, { interval: POLL_EVERY_MS, persistent: false }, this.#fileChanged);
     }
     // `watchFile` takes its baseline slightly later, so it would miss a change made right now.
     const before = this.#stamps();
     const look = (): void => void (this.#stamps() === before || this.#renew());
-    this.#settling = setTimeout(look, LOOK_EVERY_MS).unref();
+    this.#settling = setTimeout(look, POLL_EVERY_MS).unref();
   }
 
   createServer(options: ServerOpts, accepted: Accepted): Server {
     const { clientAuth } = this.#settings;
     // Nodes are checked after the handshake, so that a rejection can name the certificate.
-    const rejectUnauthorized = clientAuth === "required" && this.#whose === "client";
+    const rejectUnauthorized = clientAuth === "required" && this.#peerKind === "client";
     const server = process.getBuiltinModule("node:tls").createServer({
       ...(options as TlsOptions),
       ...this.#material.context,
@@ -90,10 +92,10 @@ export class TlsGuard {
       requestCert: clientAuth !== "none",
       rejectUnauthorized,
     });
-    if (rejectUnauthorized) server.on("keylog", (_, socket) => this.#rememberShown(socket));
+    if (rejectUnauthorized) server.on("keylog", (_, socket) => this.#rememberCertificate(socket));
     server.on("connection", (socket) => this.#counted(socket));
     server.on("tlsClientError", (error, socket) => {
-      this.#refuse(socket, whyNoTls(error, this.#whose));
+      this.#refuse(socket, explainHandshakeError(error, this.#peerKind));
       // Node reports a handshake timeout but leaves the connection open.
       socket.destroy();
     });
@@ -124,33 +126,33 @@ export class TlsGuard {
 
   #counted(socket: Socket): void {
     const address = socket.remoteAddress ?? "";
-    const place = placeOf(socket);
-    if (this.#shaking.has(place)) return;
-    this.#shaking.set(place, { address, socket, sinceMs: monotonicMs() });
-    this.#shakingOf.set(address, (this.#shakingOf.get(address) ?? 0) + 1);
-    socket.once("close", () => this.#ended(place));
-    const isCrowdOfOne = this.#shakingOf.get(address)! > HANDSHAKES_OF_ONE_MAX;
-    if (isCrowdOfOne || this.#shaking.size > HANDSHAKES_MAX) {
-      this.#makeRoom(socket, isCrowdOfOne ? address : undefined);
+    const endpoint = endpointOf(socket);
+    if (this.#handshakes.has(endpoint)) return;
+    this.#handshakes.set(endpoint, { address, socket, sinceMs: monotonicMs() });
+    this.#handshakesByAddress.set(address, (this.#handshakesByAddress.get(address) ?? 0) + 1);
+    socket.once("close", () => this.#ended(endpoint));
+    const isAddressOverLimit = this.#handshakesByAddress.get(address)! > HANDSHAKES_PER_ADDRESS_MAX;
+    if (isAddressOverLimit || this.#handshakes.size > HANDSHAKES_MAX) {
+      this.#makeRoom(socket, isAddressOverLimit ? address : undefined);
     }
   }
 
   /** Drops one handshake, from `address` if that address is over its limit. */
   #makeRoom(latest: Socket, address: string | undefined): void {
-    for (const shaking of this.#shaking.values()) {
-      if (address !== undefined && shaking.address !== address) continue;
-      const hadTime = monotonicMs() - shaking.sinceMs > ENOUGH_MS;
-      return void (hadTime ? shaking.socket : latest).destroy();
+    for (const handshake of this.#handshakes.values()) {
+      if (address !== undefined && handshake.address !== address) continue;
+      const hadTime = monotonicMs() - handshake.sinceMs > ENOUGH_MS;
+      return void (hadTime ? handshake.socket : latest).destroy();
     }
   }
 
-  #ended(place: string): void {
-    const { address } = this.#shaking.get(place) ?? {};
+  #ended(endpoint: string): void {
+    const { address } = this.#handshakes.get(endpoint) ?? {};
     if (address === undefined) return;
-    this.#shaking.delete(place);
-    const left = this.#shakingOf.get(address)! - 1;
-    if (left === 0) this.#shakingOf.delete(address);
-    else this.#shakingOf.set(address, left);
+    this.#handshakes.delete(endpoint);
+    const left = this.#handshakesByAddress.get(address)! - 1;
+    if (left === 0) this.#handshakesByAddress.delete(address);
+    else this.#handshakesByAddress.set(address, left);
   }
 
   /**
@@ -158,24 +160,28 @@ export class TlsGuard {
    * `keylog` is the only server event that has the socket during the handshake. The keys aren't
    * used.
    */
-  #rememberShown(socket: TLSSocket): void {
-    if (this.#shown.has(socket)) return;
-    this.#shown.set(socket, undefined);
+  #rememberCertificate(socket: TLSSocket): void {
+    if (this.#peerCertificates.has(socket)) return;
+    this.#peerCertificates.set(socket, undefined);
     socket.prependOnceListener("secure", () => {
-      this.#shown.set(socket, socket.getPeerX509Certificate());
+      this.#peerCertificates.set(socket, socket.getPeerX509Certificate());
       // Reading the address caches it, so it's still available after the socket closes.
       void socket.remoteAddress;
     });
   }
 
   #secured(socket: TLSSocket, accepted: Accepted): void {
-    this.#ended(placeOf(socket));
-    const certificate = this.#shown.get(socket) ?? socket.getPeerX509Certificate();
-    if (socket.authorized && this.#shown.has(socket)) this.#shown.set(socket, undefined);
+    this.#ended(endpointOf(socket));
+    const certificate = this.#peerCertificates.get(socket) ?? socket.getPeerX509Certificate();
+    if (socket.authorized && this.#peerCertificates.has(socket))
+      this.#peerCertificates.set(socket, undefined);
     if (socket.authorized && certificate !== undefined) return accepted(socket, certificate.raw);
-    const isNode = this.#whose === "node";
+    const isNode = this.#peerKind === "node";
     if (certificate === undefined && !isNode) return accepted(socket, null);
-    this.#refuse(socket, isNode ? whyNoNode(certificate, socket.authorizationError) : null);
+    this.#refuse(
+      socket,
+      isNode ? explainRejectedNode(certificate, socket.authorizationError) : null,
+    );
     socket.destroy();
   }
 
@@ -189,8 +195,8 @@ export class TlsGuard {
   #whyRejected(socket: TLSSocket): string | null {
     const { authorizationError } = socket as Partial<TLSSocket>;
     if (!authorizationError) return null;
-    const certificate = this.#shown.get(socket) ?? socket.getPeerX509Certificate();
-    return whyNoClient(certificate, String(authorizationError));
+    const certificate = this.#peerCertificates.get(socket) ?? socket.getPeerX509Certificate();
+    return explainRejectedClient(certificate, String(authorizationError));
   }
 
   // ------------------------------------------------------------ replaced files
@@ -225,6 +231,126 @@ export class TlsGuard {
   }
 }
 
-function placeOf({ remoteAddress, remotePort }: Socket): string {
+function endpointOf({ remoteAddress, remotePort }: Socket): string {
   return `${remoteAddress} ${remotePort}`;
+}
+
+// Lets other nodes connect on a client port with their own TLS, using certificates from the node
+// CA. An eight-byte prefix before the handshake identifies those connections.
+
+export class NodeTlsGate {
+  readonly #guard: TlsAcceptor;
+  readonly #options: ServerOpts;
+  /** Never listens. Connections are handed to it. */
+  readonly #server: Server;
+
+  constructor(guard: TlsAcceptor, options: ServerOpts, accepted: Accepted) {
+    this.#guard = guard;
+    this.#options = options;
+    this.#server = guard.createServer(options, accepted);
+  }
+
+  close(): void {
+    this.#guard.close();
+  }
+
+  /** Takes over the socket and returns true if its first bytes are the node prefix. */
+  takes(socket: Socket, first: Uint8Array): boolean {
+    const { length } = NODE_TLS_BEGINS;
+    if (Buffer.compare(first.subarray(0, length), NODE_TLS_BEGINS) !== 0) return false;
+    hand(socket, first.subarray(length), this.#server);
+    return true;
+  }
+
+  /**
+   * Returns a server that checks each connection's first bytes, and passes clients on to `server`.
+   */
+  before(server: Server, guard: TlsAcceptor): Server {
+    return createServer(this.#options, (socket) => {
+      const silent = guard.begins(socket);
+      socket.on("error", () => {});
+      socket.once("data", (first: Buffer) => {
+        silent.spoke();
+        if (!this.takes(socket, first)) hand(socket, first, server);
+      });
+    });
+  }
+}
+
+/** Hands a socket to a TLS server, along with the bytes already read. */
+function hand(socket: Socket, read: Uint8Array, to: Server): void {
+  socket.pause();
+  if (read.length > 0) socket.unshift(read);
+  to.emit("connection", socket);
+}
+
+// Explains a failed TLS handshake to the operator. OpenSSL's own messages only name its internals.
+
+const TOO_LONG = "the TLS handshake timed out";
+
+const reasons: ReadonlyMap<string, string> = new Map([
+  [
+    "ERR_SSL_WRONG_VERSION_NUMBER",
+    "the client does not speak TLS: set its security.protocol to that of the listener",
+  ],
+  ["ERR_SSL_HTTP_REQUEST", "an HTTP request on a Kafka listener"],
+  [
+    "ERR_SSL_PEER_DID_NOT_RETURN_A_CERTIFICATE",
+    "the client sent no certificate, but ssl.client.auth requires one",
+  ],
+  [
+    "ERR_SSL_UNSUPPORTED_PROTOCOL",
+    "the client supports none of the TLS versions in ssl.enabled.protocols",
+  ],
+  ["ERR_SSL_NO_SHARED_CIPHER", "the client and ssl.cipher.suites have no cipher in common"],
+  ["ERR_TLS_HANDSHAKE_TIMEOUT", TOO_LONG],
+]);
+const PLAIN_NODE =
+  "it does not speak TLS: a node needs SSL for the controllers' listener in its listener.security.protocol.map";
+const nodeReasons: ReadonlyMap<string, string> = new Map([
+  ["ERR_SSL_WRONG_VERSION_NUMBER", PLAIN_NODE],
+  ["ERR_SSL_HTTP_REQUEST", PLAIN_NODE],
+  ["ERR_TLS_HANDSHAKE_TIMEOUT", TOO_LONG],
+]);
+const NOT_TRUSTED =
+  "the client does not trust the node's certificate: it must trust the signing authority and connect by a name in the certificate";
+
+/** Explains why a node's certificate was rejected. A client's certificate isn't accepted either. */
+function explainRejectedNode(
+  certificate: X509Certificate | undefined,
+  error: Error | string | null,
+): string {
+  if (certificate === undefined) return "it sent no certificate";
+  const name = subjectOf(certificate.raw);
+  return `the authority for nodes has not signed its certificate for ${name}, or it has expired: ${String(error)}`;
+}
+
+/** Explains why a client's certificate was rejected, and names its subject. */
+function explainRejectedClient(certificate: X509Certificate | undefined, error: string): string {
+  if (certificate === undefined) return `the client's certificate is not trusted: ${error}`;
+  const name = subjectOf(certificate.raw);
+  const { validFrom, validTo } = certificate;
+  if (error === "CERT_HAS_EXPIRED")
+    return `the certificate of ${name} expired on ${validTo}: ${error}`;
+  if (error === "CERT_NOT_YET_VALID") {
+    return `the certificate of ${name} is valid only from ${validFrom}: ${error}`;
+  }
+  return `the certificate of ${name} is not trusted: ${error}`;
+}
+
+/** Explains a failed handshake. Returns null if the peer just disconnected, as port scanners do. */
+function explainHandshakeError(
+  error: Error & { code?: string },
+  peerKind: "client" | "node" = "client",
+): string | null {
+  const { code = "", message } = error;
+  if (code === "ECONNRESET" || code === "EPIPE") return null;
+  const reason = (peerKind === "node" ? nodeReasons : reasons).get(code);
+  if (reason !== undefined) return reason;
+  if (/ALERT_(UNKNOWN_CA|BAD_CERTIFICATE|CERTIFICATE_|UNSUPPORTED_CERT)/.test(code)) {
+    return peerKind === "node" ? "it does not trust this node's certificate" : NOT_TRUSTED;
+  }
+  // Extracts the reason from `error:0A000418:SSL routines:ssl3_read_bytes:tlsv1 alert unknown
+  // ca:...`.
+  return `the TLS handshake failed: ${message.split(":")[4] ?? message}`;
 }

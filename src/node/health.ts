@@ -14,7 +14,7 @@ import { raftNodeRef } from "../actors/raft-node/messages.ts";
 import type { Steps } from "../base/steps.ts";
 import { take, takeAll } from "../base/steps.ts";
 import type { Call } from "../runtime/actor.ts";
-import type { AnswerOfWorker } from "../runtime/ports.ts";
+import type { WorkerReply } from "../runtime/ports.ts";
 import type { Worker } from "../runtime/worker.ts";
 import type { AskWorkers, NodePhase } from "./node-report.ts";
 
@@ -135,7 +135,7 @@ const WITHIN_MS = 30_000;
 
 export function healthRequests(
   worker: Worker,
-): Record<keyof HealthRequests, (args: Nothing, done: AnswerOfWorker) => void> {
+): Record<keyof HealthRequests, (args: Nothing, done: WorkerReply) => void> {
   return {
     ping: (_, done) => done(success(null)),
     brokerHealth: (_, done) =>

@@ -24,7 +24,7 @@ const LOOPBACK = "127.0.0.1";
 const IN_USE = "it is in use; stop what listens there, or choose another port";
 /** Another node may reserve a free port before we do. */
 const ANY_PORT_TRIES = 20;
-const deaf: ConnectionEvents = { bytes: () => {}, drained: () => {}, closed: () => {} };
+const ignoreEvents: ConnectionEvents = { bytes: () => {}, drained: () => {}, closed: () => {} };
 
 type Ports = { readonly sockets: NodeSockets; readonly log: Logger };
 
@@ -61,8 +61,8 @@ export function* holdListeners(
   const listeners = config.listeners.map((listener, at) => {
     const { port } = held[at]!;
     const { advertised } = listener;
-    const told = advertised?.port === 0 ? { ...advertised, port } : advertised;
-    return { ...listener, port, advertised: told };
+    const resolved = advertised?.port === 0 ? { ...advertised, port } : advertised;
+    return { ...listener, port, advertised: resolved };
   });
   const canShare = held.slice(0, listeners.length).every((each) => each.canShare);
   const named = yield* withMachineName({ sockets, log }, { ...config, listeners });
@@ -109,7 +109,7 @@ function* holdPort(sockets: NodeSockets, options: ListenOptions): Steps<HeldPort
   if (options.port === 0) return yield* holdAnyPort(sockets, options);
   const held = yield* hold(sockets, options);
   if (!held.ok) return reasonOf(held);
-  const found = yield* take<SocketAddress | string>((done) => lookAt(sockets, options, done));
+  const found = yield* take<SocketAddress | string>((done) => checkUnused(sockets, options, done));
   if (typeof found !== "string") return { ...held.value, port: found.port };
   held.value.release();
   return found;
@@ -138,7 +138,7 @@ function reasonOf(fault: Outcome<unknown>): string {
 }
 
 /** Checks whether a program other than a Gofka node is listening on the address. */
-function lookAt(
+function checkUnused(
   sockets: Sockets,
   address: SocketAddress,
   found: (found: SocketAddress | string) => void,
@@ -147,7 +147,7 @@ function lookAt(
   const host = reachableHost(address.host);
   // A script that waits for the port to open would mistake a trial bind for a ready node.
   const isAwaited = host === LOOPBACK || host.toLowerCase() === "localhost";
-  if (isAwaited) lookForListener(sockets, { host, port }, found);
+  if (isAwaited) probeListener(sockets, { host, port }, found);
   else tryListening(sockets, address, found);
 }
 
@@ -156,14 +156,14 @@ export function reachableHost(listenerHost: string): string {
   return listenerHost === "0.0.0.0" || listenerHost === "::" ? LOOPBACK : listenerHost;
 }
 
-function lookForListener(
+function probeListener(
   sockets: Sockets,
   address: SocketAddress,
   found: (found: SocketAddress | string) => void,
 ): void {
   let isInUse = false;
   sockets.connect(address, {
-    ...deaf,
+    ...ignoreEvents,
     opened: (connection) => {
       isInUse = true;
       connection.destroy();
@@ -185,7 +185,7 @@ function tryListening(
       failed: (fault) => found(reasonOf(fault)),
       connection: (connection) => {
         connection.destroy();
-        return deaf;
+        return ignoreEvents;
       },
     },
   );

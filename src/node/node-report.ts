@@ -14,8 +14,13 @@ import { raftNodeRef } from "../actors/raft-node/messages.ts";
 import type { Step, Steps } from "../base/steps.ts";
 import { take, takeAll } from "../base/steps.ts";
 import type { Call } from "../runtime/actor.ts";
-import type { AnswerOfWorker, WorkerPorts, WorkerStats } from "../runtime/ports.ts";
-import type { ThreadVitals, WorkerTraffic } from "../runtime/vitals.ts";
+import type {
+  WorkerReply,
+  ThreadVitals,
+  WorkerPorts,
+  WorkerStats,
+  WorkerTraffic,
+} from "../runtime/ports.ts";
 import type { Worker } from "../runtime/worker.ts";
 import type { HealthRequests } from "./health.ts";
 import { healthRequests } from "./health.ts";
@@ -56,7 +61,7 @@ export type ReportRequests = HealthRequests & {
 const WITHIN_MS = 30_000;
 
 type Handlers = {
-  readonly [K in keyof ReportRequests]: (args: Nothing, done: AnswerOfWorker) => void;
+  readonly [K in keyof ReportRequests]: (args: Nothing, done: WorkerReply) => void;
 };
 
 export function reportRequests(

@@ -42,8 +42,8 @@ import { AwakeClock } from "../runtime/awake-clock.ts";
 import type { ReportRequests } from "./node-report.ts";
 import { reportRequests } from "./node-report.ts";
 import { Worker } from "../runtime/worker.ts";
-import { patientDisk } from "../runtime/patient-disk.ts";
-import type { AnswerOfWorker, RunningWorker, WorkerEvents, WorkerPorts } from "../runtime/ports.ts";
+import { retryingDisk } from "../runtime/retrying-disk.ts";
+import type { WorkerReply, RunningWorker, WorkerEvents, WorkerPorts } from "../runtime/ports.ts";
 
 /** Startup settings for every worker. Must be plain data, since they cross threads. */
 export type NodeWorkerSettings = {
@@ -102,24 +102,26 @@ const nodeActors = [
 const PREPARE_TIMEOUT_MS = 60_000;
 const REPORT_TIMEOUT_MS = 30_000;
 
-type Answer = AnswerOfWorker;
 type RequestHandlers = {
-  readonly [K in keyof WorkerRequests]: (args: WorkerRequests[K]["args"], done: Answer) => void;
+  readonly [K in keyof WorkerRequests]: (
+    args: WorkerRequests[K]["args"],
+    done: WorkerReply,
+  ) => void;
 };
 
 /** Makes the worker tolerate process pauses and temporary resource shortages. */
-function withPatience(ports: WorkerPorts): WorkerPorts {
-  return { ...ports, clock: new AwakeClock(ports.clock), disk: patientDisk(ports) };
+function withResilience(ports: WorkerPorts): WorkerPorts {
+  return { ...ports, clock: new AwakeClock(ports.clock), disk: retryingDisk(ports) };
 }
 
-const askingOf =
+const callerFor =
   (worker: Worker) =>
   <P extends Protocol, K extends Calls<P>>(
     ref: ActorRef<P>,
     kind: K,
     args: P[K]["args"],
     withinMs: number,
-    done: Answer,
+    done: WorkerReply,
   ): void =>
     worker.askFromOutside(ref, kind, args, withinMs, done);
 
@@ -129,17 +131,17 @@ export function createNodeWorker(
   events: WorkerEvents,
 ): RunningWorker {
   const { config } = settings;
-  const worker = new Worker(withPatience(ports), nodeActors, events);
-  const { workerIndex: index, workerCount, asideIndex } = ports.links;
+  const worker = new Worker(withResilience(ports), nodeActors, events);
+  const { workerIndex: index, workerCount, metadataWorkerIndex } = ports.links;
   const door = frontDoorRef(index);
 
-  const askActor = askingOf(worker);
+  const askActor = callerFor(worker);
 
   const requests: RequestHandlers = {
     prepare: (_, done) =>
       askActor(logDirectoryRef(), "prepare", identityOf(config), PREPARE_TIMEOUT_MS, done),
     createActors: ({ facts }, done) => {
-      if (index === asideIndex) createMetadataActors(worker, config, facts);
+      if (index === metadataWorkerIndex) createMetadataActors(worker, config, facts);
       if (index < workerCount) createDataActors(worker, index, settings, facts);
       done(success(null));
     },
@@ -180,7 +182,7 @@ export function createNodeWorker(
     stats: () => worker.stats(),
     request: (name, args, done) => {
       const handler = requests[name as keyof WorkerRequests] as
-        | ((args: unknown, done: Answer) => void)
+        | ((args: unknown, done: WorkerReply) => void)
         | undefined;
       if (handler === undefined) done(failure("refused", `a worker has no request ${name}`));
       else handler(args, done);

@@ -32,7 +32,7 @@ export type NodeOptions = {
   /**
    * Whether there's an extra worker for the metadata quorum, which must not wait behind clients.
    */
-  readonly hasAside: boolean;
+  readonly hasMetadataWorker: boolean;
   /** Time limit for the first metadata image to reach all workers, including log recovery. */
   readonly readyWithinMs: number;
   /** Whether a restarted worker finds the data that its predecessor stored. */
@@ -55,7 +55,7 @@ export class Node {
   private readonly options: NodeOptions;
   private readonly supervisor: Supervisor;
   /** Index of the metadata worker. */
-  private readonly asideIndex: number;
+  private readonly metadataWorkerIndex: number;
   private config: BrokerSettings;
   private held: HeldListeners | undefined;
   private facts: DirectoryFacts | undefined;
@@ -65,7 +65,7 @@ export class Node {
   private workersStopped: Step<null> | undefined;
   /** The key set (JWKS) that signs tokens, by listener name. */
   private readonly tokenKeys = new Map<string, string | null>();
-  private lookForKeys: ((listener: string) => void) | undefined;
+  private refreshKeys: ((listener: string) => void) | undefined;
   private readonly failed: (reason: string) => void;
 
   /** `failed` is called if a running node stops on a fatal error, after all workers have exited. */
@@ -74,9 +74,9 @@ export class Node {
     this.options = options;
     this.config = options.config;
     this.failed = failed;
-    const { workerCount, hasAside } = options;
-    this.asideIndex = hasAside ? workerCount : 0;
-    const threadCount = workerCount + (hasAside ? 1 : 0);
+    const { workerCount, hasMetadataWorker } = options;
+    this.metadataWorkerIndex = hasMetadataWorker ? workerCount : 0;
+    const threadCount = workerCount + (hasMetadataWorker ? 1 : 0);
     this.supervisor = new Supervisor(ports, threadCount, () => this.workerSettings(), {
       // A worker that dies during startup would only die again. A worker restarted during shutdown
       // would write while the others are closing.
@@ -106,7 +106,8 @@ export class Node {
     args: WorkerRequests[K]["args"],
     done: (outcome: Outcome<WorkerRequests[K]["reply"]>) => void,
   ): void {
-    const workerIndex = name === "describeQuorum" || name === "history" ? this.asideIndex : 0;
+    const workerIndex =
+      name === "describeQuorum" || name === "history" ? this.metadataWorkerIndex : 0;
     this.supervisor.request(workerIndex, name, args)(done as (outcome: Outcome<unknown>) => void);
   }
 
@@ -115,7 +116,7 @@ export class Node {
    */
   followTokenKeys(listeners: readonly string[], look: (listener: string) => void): void {
     for (const listener of listeners) this.tokenKeys.set(listener, null);
-    this.lookForKeys = look;
+    this.refreshKeys = look;
   }
 
   /**
@@ -124,28 +125,29 @@ export class Node {
    */
   tokenKeysRead(listener: string, jwks: string | null): void {
     if (jwks !== null) this.tokenKeys.set(listener, jwks);
-    if (this.phase === "running") this.tellAllTokenKeys();
+    if (this.phase === "running") this.broadcastTokenKeys();
   }
 
-  private tellAllTokenKeys(): void {
+  private broadcastTokenKeys(): void {
     if (this.tokenKeys.size === 0) return;
-    for (const workerIndex of this.doors()) runSteps(this.tellTokenKeys(workerIndex), () => {});
+    for (const workerIndex of this.frontDoorWorkers())
+      runSteps(this.sendTokenKeys(workerIndex), () => {});
   }
 
-  private hearOfMissingKeys(workerIndex: number): void {
+  private watchForMissingKeys(workerIndex: number): void {
     const request = this.supervisor.request(workerIndex, "tokenKeysWanted", {});
     request((outcome) => {
       // The worker has exited or is stopping.
       if (!outcome.ok) return;
-      this.lookForKeys?.((outcome.value as { listener: string }).listener);
-      this.hearOfMissingKeys(workerIndex);
+      this.refreshKeys?.((outcome.value as { listener: string }).listener);
+      this.watchForMissingKeys(workerIndex);
     });
   }
 
-  private *tellTokenKeys(workerIndex: number): Steps<null> {
+  private *sendTokenKeys(workerIndex: number): Steps<null> {
     for (const [listener, jwks] of this.tokenKeys) {
-      const told = yield* this.tryRequest(workerIndex, "tokenKeys", { listener, jwks });
-      const problem = told.ok ? told.value.problem : told.detail;
+      const reply = yield* this.tryRequest(workerIndex, "tokenKeys", { listener, jwks });
+      const problem = reply.ok ? reply.value.problem : reply.detail;
       if (problem === null) continue;
       const event = "the token signing keys are unusable";
       this.ports.log.write("error", event, { listener, problem });
@@ -169,7 +171,8 @@ export class Node {
       nodeId: this.config.nodeId,
       phase: this.phase,
       all: (name) => this.ask(name, {}),
-      aside: (name) => (told) => runSteps(this.tryRequest(this.asideIndex, name, {}), told),
+      aside: (name) => (reply) =>
+        runSteps(this.tryRequest(this.metadataWorkerIndex, name, {}), reply),
     };
   }
 
@@ -194,7 +197,11 @@ export class Node {
   }
 
   private workerSettings(): NodeWorkerSettings {
-    return { config: this.config, doorCount: this.doors().length, ...this.options.workerExtras };
+    return {
+      config: this.config,
+      doorCount: this.frontDoorWorkers().length,
+      ...this.options.workerExtras,
+    };
   }
 
   private *startSteps(): Steps<Opened | Refused> {
@@ -216,11 +223,11 @@ export class Node {
       for (let workerIndex = 0; workerIndex < this.supervisor.workerCount; workerIndex++) {
         yield* this.request(workerIndex, "createActors", { facts: facts.value });
       }
-      const ready = yield* this.request(this.asideIndex, "ready", {
+      const ready = yield* this.request(this.metadataWorkerIndex, "ready", {
         withinMs: this.options.readyWithinMs,
       });
       if (!ready.ok) return yield* this.giveUp(ready.reason);
-      for (const workerIndex of this.doors()) {
+      for (const workerIndex of this.frontDoorWorkers()) {
         const opened = yield* this.listen(workerIndex);
         if (!opened.ok) return yield* this.giveUp(opened.reason);
       }
@@ -231,7 +238,7 @@ export class Node {
     if (this.failure !== undefined) return yield* this.giveUp(this.failure);
     this.phase = "running";
     // New keys may have arrived since the workers last got them.
-    this.tellAllTokenKeys();
+    this.broadcastTokenKeys();
     const { host, port } = this.config.listeners[0]!;
     return { ok: true, address: { host: reachableHost(host), port } };
   }
@@ -250,7 +257,7 @@ export class Node {
       return { withinMs: Math.max(0, Math.floor(leftMs)) };
     };
     let clean = true;
-    yield* this.tryRequest(this.asideIndex, "leaveCluster", until(STOP_ENDS.cluster));
+    yield* this.tryRequest(this.metadataWorkerIndex, "leaveCluster", until(STOP_ENDS.cluster));
     yield* takeAll(this.ask("drainFrontDoor", until(STOP_ENDS.frontDoor)));
     const drained = yield* this.drainBrokers(until(STOP_ENDS.broker), withinMs * STOP_TURN);
     clean &&= drained.isOver;
@@ -258,7 +265,7 @@ export class Node {
     const overMs = clock.monotonicMs() - (startedMs + withinMs * STOP_ENDS.broker);
     startedMs += Math.max(0, overMs);
     const closed = yield* this.tryRequest(
-      this.asideIndex,
+      this.metadataWorkerIndex,
       "closeMetadata",
       until(STOP_ENDS.metadata),
     );
@@ -320,13 +327,13 @@ export class Node {
   private *reopenSteps(workerIndex: number, facts: DirectoryFacts): Steps<string | undefined> {
     const created = yield* this.tryRequest(workerIndex, "createActors", { facts });
     if (!created.ok) return created.detail;
-    if (workerIndex === this.asideIndex) {
+    if (workerIndex === this.metadataWorkerIndex) {
       const args = { withinMs: this.options.readyWithinMs };
       const ready = yield* this.tryRequest(workerIndex, "ready", args);
       if (!ready.ok) return ready.detail;
       if (!ready.value.ok) return ready.value.reason;
     }
-    if (!this.doors().includes(workerIndex)) return undefined;
+    if (!this.frontDoorWorkers().includes(workerIndex)) return undefined;
     const opened = yield* this.listen(workerIndex);
     return opened.ok ? undefined : opened.reason;
   }
@@ -338,12 +345,12 @@ export class Node {
       port,
       tls: security?.tls ?? undefined,
     }));
-    yield* this.tellTokenKeys(workerIndex);
-    const shared = this.doors().length > 1;
+    yield* this.sendTokenKeys(workerIndex);
+    const shared = this.frontDoorWorkers().length > 1;
     const listened = yield* this.tryRequest(workerIndex, "listen", { listeners, shared });
     // The worker may have died before replying.
     if (!listened.ok) return { ok: false, reason: listened.detail };
-    if (this.lookForKeys !== undefined) this.hearOfMissingKeys(workerIndex);
+    if (this.refreshKeys !== undefined) this.watchForMissingKeys(workerIndex);
     const { failed } = listened.value;
     return failed === null
       ? { ok: true }
@@ -353,7 +360,7 @@ export class Node {
   /**
    * Returns the workers that accept clients: all, or only the first if the OS can't share a port.
    */
-  private doors(): readonly number[] {
+  private frontDoorWorkers(): readonly number[] {
     return this.held?.canShare === true ? this.workerIndexes() : [0];
   }
 

@@ -10,9 +10,9 @@ import type {
   PeerIdentity,
   PeerLaneName,
   SocketAddress,
+  Span,
 } from "./ports.ts";
 import type { Routine } from "./routine.ts";
-import type { Span } from "./spans.ts";
 
 /**
  * A `Call` gets exactly one reply, and a `Cast` gets no reply. A protocol lists an actor's
@@ -133,7 +133,7 @@ export type SocketCommand =
       readonly connectionId: number;
       readonly chunks: readonly Uint8Array[];
       /** Send `connectionBuffered` even if the write completes immediately. */
-      readonly isTold?: boolean;
+      readonly reportBuffered?: boolean;
     }
   | { readonly do: "pause" | "resume" | "end" | "destroy"; readonly connectionId: number };
 
@@ -200,7 +200,7 @@ export type PeerCommand =
    */
   | { readonly do: "joinBulk"; readonly hello: PeerIdentity; readonly runs: readonly NodeRun[] }
   /** Subscribes this actor to a channel's messages and to the lane's stream events. */
-  | (OnLane & { readonly do: "hear"; readonly channel: string })
+  | (OnLane & { readonly do: "subscribe"; readonly channel: string })
   /**
    * Keeps a stream to the node open, and reconnects until every actor that dialed has sent
    * `forget`. A negative node ID matches any node at the address.
@@ -271,10 +271,10 @@ export type ActorKind<P extends Protocol, Settings> = {
   readonly kind: string;
   readonly create: (settings: Settings, out: Outbox<P>, environment: Environment) => Handlers<P>;
   /**
-   * Maps a key to a worker, with the same result on every worker. `asideIndex` is the metadata
+   * Maps a key to a worker, with the same result on every worker. `metadataWorkerIndex` is the metadata
    * worker, which is kept free of busy or blocking actors, or 0 if there's no separate one.
    */
-  readonly placeOn: (key: string, workerCount: number, asideIndex: number) => number;
+  readonly placeOn: (key: string, workerCount: number, metadataWorkerIndex: number) => number;
   /** A call to a full mailbox fails with `mailboxFull`. A cast to a full mailbox is a bug. */
   readonly mailbox: { readonly messagesMax: number; readonly bytesMax: number };
 };

@@ -12,8 +12,8 @@ const TICK_MS = 200;
 /** A gap this long between ticks can't be explained by load. */
 const STANDSTILL_MS = 1_000;
 /**
- * Time goes on over less, but this is enough for others to have taken the node's place, if its connections broke
- * meanwhile (controller/broker-sessions.ts).
+ * A pause this long is counted even if it doesn't stop the clock: if this node's connections broke
+ * meanwhile, another node may have taken over (controller/broker-sessions.ts).
  */
 export const REPLACED_WITHIN_MS = 400;
 /**

@@ -5,7 +5,7 @@ import { assert } from "../../protocol/src/base/assert.ts";
 import type { Outcome } from "../../protocol/src/base/outcome.ts";
 import { failure } from "../../protocol/src/base/outcome.ts";
 import { Slots } from "../base/slots.ts";
-import type { Deadline, Deadlines } from "./timers.ts";
+import type { Deadline, Deadlines } from "./deadlines.ts";
 
 /** Receives an outcome, once. */
 export interface Waiter {

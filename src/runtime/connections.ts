@@ -1,23 +1,24 @@
 // Manages a worker's sockets for the actors that own them. Executes their commands, and delivers
 // socket events to them as messages.
 
-import type { SocketCommand } from "./actor.ts";
+import { joined } from "../../protocol/src/base/bytes.ts";
 import type { Outcome } from "../../protocol/src/base/outcome.ts";
 import { success } from "../../protocol/src/base/outcome.ts";
+import type { SocketCommand } from "./actor.ts";
 import type { Cell } from "./cell.ts";
-import { Newcomer } from "./newcomer.ts";
+import { hasBulkPrefix, BULK_PREFIX } from "./peers/bulk-stream.ts";
+import type { Clock, Connection, ConnectionEvents, Listener, TimerHandle } from "./ports.ts";
 import type { Worker } from "./worker.ts";
-import type { Connection, ConnectionEvents, Listener } from "./ports.ts";
 
 type Owned<T> = { readonly owner: Cell; readonly value: T };
 type OwnedConnection = Owned<Connection> & {
   /** Buffers of pending writes. They're recycled once the writes have been sent. */
   readonly leaving: ArrayBuffer[];
-  readonly newcomer: Newcomer;
+  readonly sniffer: ConnectionSniffer;
 };
 
 /** Maximum rejected connections waiting to be identified. Beyond it, they're closed immediately. */
-const TURNED_AWAY_MAX = 16;
+const REJECTED_MAX = 16;
 
 const nothing = new Uint8Array(0);
 
@@ -26,7 +27,7 @@ export class Connections {
   private readonly connections = new Map<number, OwnedConnection>();
   private readonly listeners = new Map<string, Owned<Listener>>();
   private nextId = 1;
-  private turnedAway = 0;
+  private rejected = 0;
 
   constructor(worker: Worker) {
     this.worker = worker;
@@ -57,11 +58,11 @@ export class Connections {
   private destroy(connectionId: number): void {
     const connection = this.connections.get(connectionId);
     if (connection === undefined) return;
-    const { value, newcomer } = connection;
-    const mayBeNode = newcomer.isNew && this.worker.peers.hasNodes;
-    if (!mayBeNode || this.turnedAway >= TURNED_AWAY_MAX) return value.destroy();
-    this.turnedAway += 1;
-    newcomer.turnAway(this.worker.ports.clock, () => (this.turnedAway -= 1));
+    const { value, sniffer } = connection;
+    const mayBeNode = sniffer.isUndecided && this.worker.peers.hasNodes;
+    if (!mayBeNode || this.rejected >= REJECTED_MAX) return value.destroy();
+    this.rejected += 1;
+    sniffer.rejectClient(this.worker.ports.clock, () => (this.rejected -= 1));
   }
 
   /** Closes everything that a stopped actor owned. */
@@ -83,12 +84,12 @@ export class Connections {
     const { sockets } = this.worker.ports;
     const options = { ...command.options, nodeTls: sockets.nodeTls };
     const opened = sockets.listen(options, {
-      listening: (address) => this.tell(owner, "listenerOpened", { listener, address }),
-      failed: (fault) => this.tell(owner, "listenerFailed", { listener, fault }),
+      listening: (address) => this.notify(owner, "listenerOpened", { listener, address }),
+      failed: (fault) => this.notify(owner, "listenerFailed", { listener, fault }),
       connection: (connection) => this.accept(owner, listener, connection, options.shared),
       refused: (remote, reason) =>
-        this.tell(owner, "connectionRefused", { listener, remote, reason }),
-      renewed: (outcome) => this.tell(owner, "listenerRenewed", { listener, outcome }),
+        this.notify(owner, "connectionRefused", { listener, remote, reason }),
+      renewed: (outcome) => this.notify(owner, "listenerRenewed", { listener, outcome }),
     });
     this.listeners.set(listener, { owner, value: opened });
   }
@@ -100,54 +101,54 @@ export class Connections {
     isShared: boolean,
   ): ConnectionEvents {
     if (connection.certifiedNode !== undefined) {
-      return this.worker.peers.bulkCame(connection, nothing, isShared, () => {});
+      return this.worker.peers.acceptBulkConnection(connection, nothing, isShared, () => {});
     }
     const connectionId = this.nextId++;
     const events: ConnectionEvents = {
-      bytes: (bytes) => this.tell(owner, "bytesReceived", { connectionId, bytes }),
+      bytes: (bytes) => this.notify(owner, "bytesReceived", { connectionId, bytes }),
       drained: () => {
         this.recycle(connectionId);
-        this.tell(owner, "connectionDrained", { connectionId });
+        this.notify(owner, "connectionDrained", { connectionId });
       },
       closed: (fault) => {
         this.connections.delete(connectionId);
-        this.tell(owner, "connectionClosed", { connectionId, fault });
+        this.notify(owner, "connectionClosed", { connectionId, fault });
       },
     };
-    const newcomer = new Newcomer(connection, events, (rest) =>
-      this.nodeCame(connection, rest, isShared, events),
+    const sniffer = new ConnectionSniffer(connection, events, (rest) =>
+      this.acceptNode(connection, rest, isShared, events),
     );
-    this.connections.set(connectionId, { owner, value: connection, leaving: [], newcomer });
+    this.connections.set(connectionId, { owner, value: connection, leaving: [], sniffer });
     const { remote, local, certifiedName = null } = connection;
     const opened = { connectionId, listener, remote, local, certifiedName };
-    this.tell(owner, "connectionOpened", opened);
-    return newcomer;
+    this.notify(owner, "connectionOpened", opened);
+    return sniffer;
   }
 
   /**
    * The connection counts as a client, with a client's limits and timeouts, until its hello is
    * valid.
    */
-  private nodeCame(
+  private acceptNode(
     connection: Connection,
     rest: Uint8Array,
     isShared: boolean,
     client: ConnectionEvents,
   ): ConnectionEvents {
-    let isLetIn = false;
-    const node = this.worker.peers.bulkCame(connection, rest, isShared, () => {
-      isLetIn = true;
+    let isAccepted = false;
+    const node = this.worker.peers.acceptBulkConnection(connection, rest, isShared, () => {
+      isAccepted = true;
       client.closed(success(null));
     });
     const closed = (fault: Outcome<null>): void => {
-      if (!isLetIn) client.closed(fault);
+      if (!isAccepted) client.closed(fault);
       node.closed(fault);
     };
     return { bytes: (bytes) => node.bytes(bytes), drained: () => node.drained(), closed };
   }
 
   private write(owner: Cell, command: Extract<SocketCommand, { do: "write" }>): void {
-    const { connectionId, chunks, isTold = false } = command;
+    const { connectionId, chunks, reportBuffered = false } = command;
     const connection = this.connections.get(connectionId);
     if (connection === undefined) return;
     connection.value.write(chunks);
@@ -158,8 +159,8 @@ export class Connections {
     }
     const bufferedBytes = connection.value.bufferedBytes();
     if (bufferedBytes === 0) this.recycle(connectionId);
-    if (bufferedBytes > 0 || isTold) {
-      this.tell(owner, "connectionBuffered", { connectionId, bufferedBytes });
+    if (bufferedBytes > 0 || reportBuffered) {
+      this.notify(owner, "connectionBuffered", { connectionId, bufferedBytes });
     }
   }
 
@@ -169,7 +170,76 @@ export class Connections {
     for (const buffer of leaving.splice(0)) this.worker.ports.disk.buffers?.recycle(buffer);
   }
 
-  private tell(owner: Cell, kind: string, args: unknown): void {
-    this.worker.enter(() => this.worker.post.deliverCast(owner, kind, args));
+  private notify(owner: Cell, kind: string, args: unknown): void {
+    this.worker.enter(() => this.worker.router.deliverCast(owner, kind, args));
+  }
+}
+
+/** Time that a rejected connection has to identify itself. Both nodes and clients send first. */
+const IDENTIFY_WITHIN_MS = 1_000;
+
+/**
+ * Finds out from a new connection's first bytes whether it's a client or another node, since both
+ * use the same port. If the owner rejects the connection first, for example at its connection limit,
+ * the sniffer still waits briefly. Otherwise a flood of clients would make replicas fall behind.
+ */
+export class ConnectionSniffer implements ConnectionEvents {
+  readonly #connection: Connection;
+  readonly #acceptNode: (rest: Uint8Array) => ConnectionEvents;
+  #target: ConnectionEvents;
+  /** The bytes received so far, while there are too few to decide. */
+  #first: Uint8Array | undefined = nothing;
+  #rejected: { readonly clock: Clock; readonly timer: TimerHandle; done(): void } | undefined;
+
+  constructor(
+    connection: Connection,
+    client: ConnectionEvents,
+    acceptNode: (rest: Uint8Array) => ConnectionEvents,
+  ) {
+    this.#connection = connection;
+    this.#target = client;
+    this.#acceptNode = acceptNode;
+  }
+
+  /** Whether the connection could still be either a client or a node. */
+  get isUndecided(): boolean {
+    return this.#first !== undefined;
+  }
+
+  /** Closes the connection unless it turns out to be a node. Calls `done` once that's decided. */
+  rejectClient(clock: Clock, done: () => void): void {
+    const timer = clock.startTimer(IDENTIFY_WITHIN_MS, () => this.#connection.destroy());
+    this.#rejected = { clock, timer, done };
+  }
+
+  bytes(bytes: Uint8Array): void {
+    if (this.#first === undefined) return this.#target.bytes(bytes);
+    const all = this.#first.length === 0 ? bytes : joined([this.#first, bytes]);
+    const isNode = hasBulkPrefix(all);
+    this.#first = isNode === undefined ? all : undefined;
+    if (isNode === undefined) return;
+    const isRejected = this.#settle();
+    if (isNode) this.#target = this.#acceptNode(all.subarray(BULK_PREFIX.length));
+    else if (isRejected) this.#connection.destroy();
+    else this.#target.bytes(all);
+  }
+
+  drained(): void {
+    this.#target.drained();
+  }
+
+  closed(fault: Outcome<null>): void {
+    this.#settle();
+    this.#target.closed(fault);
+  }
+
+  /** Ends a pending rejection. Returns true if there was one. */
+  #settle(): boolean {
+    const rejected = this.#rejected;
+    if (rejected === undefined) return false;
+    this.#rejected = undefined;
+    rejected.clock.stopTimer(rejected.timer);
+    rejected.done();
+    return true;
   }
 }

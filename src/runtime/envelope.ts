@@ -27,17 +27,17 @@ export const BLOB_EXTENSION = 0x10;
 
 // The extension callbacks take no context argument, so the current envelope's blobs are kept here.
 // Packing and unpacking are synchronous and never nest.
-let blobsAtHand: Uint8Array[] = [];
+let currentBlobs: Uint8Array[] = [];
 
 addExtension({
   Class: Uint8Array,
   type: BLOB_EXTENSION,
   write(blob: Uint8Array): number {
-    return blobsAtHand.push(blob) - 1;
+    return currentBlobs.push(blob) - 1;
   },
   read(index: number): Uint8Array {
-    const blob = blobsAtHand[index];
-    assert(blob !== undefined, `envelope names blob ${index} of ${blobsAtHand.length}`);
+    const blob = currentBlobs[index];
+    assert(blob !== undefined, `envelope names blob ${index} of ${currentBlobs.length}`);
     return blob;
   },
 });
@@ -51,21 +51,21 @@ export function packWithBlobs(value: unknown): {
   readonly blobs: readonly Uint8Array[];
 } {
   const blobs: Uint8Array[] = [];
-  blobsAtHand = blobs;
+  currentBlobs = blobs;
   // `pack` returns a view of its own pool, which the next call overwrites.
   const packed = packr.pack(value);
   const head = new Uint8Array(packed.byteLength);
   head.set(packed);
-  blobsAtHand = [];
+  currentBlobs = [];
   return { head, blobs };
 }
 
 export function unpackWithBlobs(head: Uint8Array, blobs: readonly Uint8Array[]): unknown {
-  blobsAtHand = [...blobs];
+  currentBlobs = [...blobs];
   try {
     return packr.unpack(head);
   } finally {
-    blobsAtHand = [];
+    currentBlobs = [];
   }
 }
 

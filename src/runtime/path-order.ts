@@ -4,7 +4,7 @@
 import type { DiskRequest } from "./ports.ts";
 
 type Kind = "write" | "names";
-type Waiting = { readonly request: DiskRequest; readonly run: () => void };
+type BlockedRequest = { readonly request: DiskRequest; readonly run: () => void };
 
 export function pathsOf({ args }: DiskRequest): readonly string[] {
   return "path" in args ? [args.path] : [args.from, args.to];
@@ -30,13 +30,13 @@ export function mustFollow(
 
 export class PathOrder {
   /** Paths with an operation in the thread pool. */
-  readonly #underWay = new Map<string, Kind>();
+  readonly #inFlight = new Map<string, Kind>();
   /** Blocked requests, in submission order. */
-  readonly #waiting: Waiting[] = [];
+  readonly #waiting: BlockedRequest[] = [];
 
   /** True if no request would have to wait. */
   get isIdle(): boolean {
-    return this.#underWay.size === 0 && this.#waiting.length === 0;
+    return this.#inFlight.size === 0 && this.#waiting.length === 0;
   }
 
   /** Returns true if the request must wait, in which case `run` is called later. */
@@ -48,9 +48,9 @@ export class PathOrder {
 
   /** Marks the paths as busy. Call the returned function to release them. */
   begin(paths: readonly string[], kind: Kind): () => void {
-    for (const path of paths) this.#underWay.set(path, kind);
+    for (const path of paths) this.#inFlight.set(path, kind);
     return () => {
-      for (const path of paths) this.#underWay.delete(path);
+      for (const path of paths) this.#inFlight.delete(path);
     };
   }
 
@@ -63,10 +63,10 @@ export class PathOrder {
     }
   }
 
-  #isHeldUp(request: DiskRequest, earlier: readonly Waiting[]): boolean {
+  #isHeldUp(request: DiskRequest, earlier: readonly BlockedRequest[]): boolean {
     const isRead = request.operation === "read";
     const paths = pathsOf(request);
-    for (const [path, kind] of this.#underWay) {
+    for (const [path, kind] of this.#inFlight) {
       if (kind === "write" ? !isRead && paths.includes(path) : isAmong(path, paths)) return true;
     }
     return mustFollow(request, earlier);

@@ -5,8 +5,7 @@
 // A port never invokes a callback before the call that passed it has returned.
 
 import type { Outcome } from "../../protocol/src/base/outcome.ts";
-import type { Spans } from "./spans.ts";
-import type { DiskRequest } from "./disk-operations.ts";
+import type { TlsDialOptions, TlsSettings } from "../../protocol/src/base/tls-settings.ts";
 import type {
   Clock,
   Connection,
@@ -15,8 +14,6 @@ import type {
   Random,
   SocketAddress,
 } from "../../protocol/src/ports.ts";
-import type { TlsDialOptions, TlsSettings } from "../../protocol/src/base/tls-settings.ts";
-import type { ThreadVitals } from "./vitals.ts";
 
 export type {
   Clock,
@@ -29,14 +26,72 @@ export type {
 
 // ---------------------------------------------------------------- Disk
 
-export type {
-  DirectoryEntry,
-  DiskArgs,
-  DiskOperation,
-  DiskOperations,
-  DiskRequest,
-  DiskResult,
-} from "./disk-operations.ts";
+export type DirectoryEntry = {
+  readonly name: string;
+  readonly isDirectory: boolean;
+  /** 0 for directories. */
+  readonly sizeBytes: number;
+};
+
+/**
+ * Raw file system operations. Files are addressed by path, either absolute or relative to the
+ * adapter's root, and the adapter caches descriptors. Nothing is durable until `datasync` (content)
+ * and `syncDirectory` (names) have succeeded.
+ *
+ * EMFILE and EAGAIN mean that the operation had no effect. Writes of records get ENOSPC before the
+ * disk is completely full (see disk-reserve.ts).
+ */
+type DiskOperations = {
+  /** Creates an empty file. Fails with EEXIST if it exists. */
+  create: { args: { path: string }; result: null };
+  /**
+   * Writes the chunks at `position` in an existing file. The write may be short, for example on a
+   * full disk. The next write then reports the error.
+   */
+  write: {
+    args: { path: string; position: number; chunks: readonly Uint8Array[] };
+    result: { bytesWritten: number };
+  };
+  /** Returns up to `length` bytes in their own ArrayBuffer, fewer only at the end of the file. */
+  read: {
+    args: { path: string; position: number; length: number };
+    result: Uint8Array<ArrayBuffer>;
+  };
+  size: { args: { path: string }; result: number };
+  /**
+   * Makes the file's content durable. Treat the file as damaged after one EIO: the kernel has
+   * marked its pages clean, so a retry would falsely succeed. A full disk is also reported as EIO.
+   */
+  datasync: { args: { path: string }; result: null };
+  truncate: { args: { path: string; size: number }; result: null };
+  rename: { args: { from: string; to: string }; result: null };
+  unlink: { args: { path: string }; result: null };
+  /** Sorted by name in UTF-16 code units, so the order is the same on every system. */
+  list: { args: { path: string }; result: readonly DirectoryEntry[] };
+  /** Also creates missing parents. Succeeds if the directory exists. */
+  makeDirectory: { args: { path: string }; result: null };
+  /** Fails with ENOTEMPTY unless the directory is empty. */
+  removeDirectory: { args: { path: string }; result: null };
+  /** Makes file creations, renames and removals in the directory durable. */
+  syncDirectory: { args: { path: string }; result: null };
+  /** `ownFreeBytes` includes the space reserved for root, if usable. Default: `freeBytes`. */
+  space: {
+    args: { path: string };
+    result: { totalBytes: number; freeBytes: number; ownFreeBytes?: number };
+  };
+  /**
+   * Identifies the OS boot that caches the path's unsynced writes, or null if unknown. While the ID
+   * stays the same, those writes survive a process crash.
+   */
+  bootId: { args: { path: string }; result: string | null };
+};
+
+export type DiskOperation = keyof DiskOperations;
+export type DiskArgs<K extends DiskOperation> = DiskOperations[K]["args"];
+export type DiskResult<K extends DiskOperation> = DiskOperations[K]["result"];
+export type DiskRequest = {
+  [K in DiskOperation]: { readonly operation: K; readonly args: DiskArgs<K> };
+}[DiskOperation];
 
 export interface Disk {
   /**
@@ -151,7 +206,7 @@ export interface Links {
   /** Number of workers that actors are placed on by key. Fixed for the node's lifetime. */
   readonly workerCount: number;
   /** Index of the metadata worker: `workerCount` if it's a separate worker, otherwise 0. */
-  readonly asideIndex: number;
+  readonly metadataWorkerIndex: number;
   /** Whether the other worker is running. If it isn't, `post` does nothing. */
   isUp(workerIndex: number): boolean;
   post(workerIndex: number, envelope: Envelope): void;
@@ -195,14 +250,14 @@ export interface WorkerThread {
 }
 
 /** `moves` lists buffers in the reply that can be transferred instead of copied. */
-export type AnswerOfWorker = (outcome: Outcome<unknown>, moves?: readonly ArrayBuffer[]) => void;
+export type WorkerReply = (outcome: Outcome<unknown>, moves?: readonly ArrayBuffer[]) => void;
 
 /** The worker's side of `WorkerThread`, which a worker module gives to the Threads adapter. */
 export interface RunningWorker {
   start(): void;
   stop(drainMs: number, done: () => void): void;
   stats(): WorkerStats;
-  request(name: string, args: unknown, done: AnswerOfWorker): void;
+  request(name: string, args: unknown, done: WorkerReply): void;
 }
 
 /** The worker calls `ended` at most once, when it's stopped or an actor throws. */
@@ -307,6 +362,67 @@ export type LogLevel = "trace" | "debug" | "info" | "warn" | "error" | "fatal";
 export interface Logger {
   write(level: LogLevel, event: string, fields: Readonly<Record<string, unknown>>): void;
 }
+
+// ---------------------------------------------------------------- Tracing
+
+export type SpanContext = {
+  /** 32 hexadecimal digits. The span ID has 16. */
+  readonly traceId: string;
+  readonly spanId: string;
+};
+
+export type Span = SpanContext & {
+  /** The parent span's ID, or null for the root of a trace. */
+  readonly parentId: string | null;
+  readonly name: string;
+  /** Fractional milliseconds since the Unix epoch. */
+  readonly startMs: number;
+  readonly durationMs: number;
+  readonly attributes: Readonly<Record<string, string | number | boolean>>;
+  /** Related spans other than the parent. */
+  readonly links: readonly SpanContext[];
+  /** The error, or null on success. */
+  readonly error: string | null;
+};
+
+/** Never blocks or fails. Drops the spans that it can't handle. */
+export interface Spans {
+  take(span: Span): void;
+}
+
+// ---------------------------------------------------------------- Statistics
+
+/** A worker's traffic since it started. */
+export type WorkerTraffic = {
+  /** Envelopes sent to other workers of the node. */
+  readonly envelopesSent: number;
+  readonly envelopeBytesSent: number;
+  /** Traffic with other nodes. */
+  readonly lanes: Readonly<Record<PeerLaneName, LaneStats>>;
+};
+
+export type LaneStats = {
+  /** Streams that are open now. */
+  readonly streams: number;
+  readonly streamsOpened: number;
+  readonly messagesIn: number;
+  readonly bytesIn: number;
+  readonly messagesOut: number;
+  readonly bytesOut: number;
+};
+
+export type ThreadVitals = {
+  /** Event loop time since the thread started. */
+  readonly idleMs: number;
+  readonly activeMs: number;
+  /** Event loop delay over the last minute or two. */
+  readonly delayMs: { readonly median: number; readonly p99: number; readonly max: number };
+  readonly heapBytes: number;
+  /** Memory outside the heap, mostly buffers. */
+  readonly externalBytes: number;
+};
+
+// ---------------------------------------------------------------- All ports of a worker
 
 export type WorkerPorts = {
   readonly clock: Clock;

@@ -19,7 +19,7 @@ export type SupervisorEvents = {
   failed(reason: string): void;
 };
 
-type Place = { thread: WorkerThread | undefined; diedAtMs: number };
+type WorkerSlot = { thread: WorkerThread | undefined; diedAtMs: number };
 
 export class Supervisor {
   private readonly threads: Threads;
@@ -27,7 +27,7 @@ export class Supervisor {
   private readonly log: Logger;
   private readonly settings: () => unknown;
   private readonly events: SupervisorEvents;
-  private readonly places: Place[];
+  private readonly slots: WorkerSlot[];
   /** Set once the node is stopping. Later worker exits are ignored. */
   private over = false;
 
@@ -42,31 +42,31 @@ export class Supervisor {
     this.log = ports.log;
     this.settings = settings;
     this.events = events;
-    this.places = Array.from({ length: workerCount }, () => ({
+    this.slots = Array.from({ length: workerCount }, () => ({
       thread: undefined,
       diedAtMs: -Infinity,
     }));
   }
 
   get workerCount(): number {
-    return this.places.length;
+    return this.slots.length;
   }
 
   /** Returns one step per worker, which completes when the worker is ready or has died. */
   start(): Step<null>[] {
-    return this.places.map((_, index) => (done: (value: null) => void) => {
-      let isTold = false;
-      const tell = (): void => {
-        if (!isTold) done(null);
-        isTold = true;
+    return this.slots.map((_, index) => (done: (value: null) => void) => {
+      let isDone = false;
+      const finish = (): void => {
+        if (!isDone) done(null);
+        isDone = true;
       };
-      this.startWorker(index, tell, tell);
+      this.startWorker(index, finish, finish);
     });
   }
 
   request(workerIndex: number, name: string, args: unknown): Step<Outcome<unknown>> {
     return (done) => {
-      const thread = this.places[workerIndex]?.thread;
+      const thread = this.slots[workerIndex]?.thread;
       if (thread === undefined) done(failure("stopped", `worker ${workerIndex} is down`));
       else thread.request(name, args, done);
     };
@@ -76,7 +76,7 @@ export class Supervisor {
   stop(drainMs: number): Step<null> {
     return (done) => {
       this.over = true;
-      const running = this.places.flatMap(({ thread }) => (thread === undefined ? [] : [thread]));
+      const running = this.slots.flatMap(({ thread }) => (thread === undefined ? [] : [thread]));
       let missing = running.length;
       const oneLess = (): void => {
         missing -= 1;
@@ -88,30 +88,30 @@ export class Supervisor {
   }
 
   private startWorker(index: number, ready: () => void, died: () => void = () => {}): void {
-    const place = this.places[index];
-    if (place === undefined) return;
-    place.thread = this.threads.start(index, this.settings(), {
+    const slot = this.slots[index];
+    if (slot === undefined) return;
+    slot.thread = this.threads.start(index, this.settings(), {
       ready,
       ended: (end) => {
-        this.workerEnded(index, place, end);
+        this.workerEnded(index, slot, end);
         died();
       },
       stopNode: (reason) => this.fail(reason),
     });
   }
 
-  private workerEnded(index: number, place: Place, end: WorkerEnd): void {
-    place.thread = undefined;
+  private workerEnded(index: number, slot: WorkerSlot, end: WorkerEnd): void {
+    slot.thread = undefined;
     if (this.over || end.kind === "stopped") return;
     const nowMs = this.clock.monotonicMs();
     const { kind, detail } = end;
     if (kind === "assertion") return this.fail(`a bug in worker ${index}: ${detail}`);
     if (kind === "crashed") return this.fail(`worker ${index} crashed: ${detail}`);
-    if (nowMs - place.diedAtMs < RESTART_WINDOW_MS) {
+    if (nowMs - slot.diedAtMs < RESTART_WINDOW_MS) {
       return this.fail(`worker ${index} died twice within a minute: ${detail}`);
     }
     if (!this.events.mayRestart(index)) return this.fail(`worker ${index} died: ${detail}`);
-    place.diedAtMs = nowMs;
+    slot.diedAtMs = nowMs;
     this.log.write("error", "worker thread died and is restarted", { workerIndex: index, detail });
     this.startWorker(index, () => this.events.restarted(index));
   }

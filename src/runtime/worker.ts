@@ -11,18 +11,15 @@ import { failure } from "../../protocol/src/base/outcome.ts";
 import type { ActorRef, Handlers, Protocol, ReplyTo, Environment } from "./actor.ts";
 import type { Waiter } from "./calls.ts";
 import { PendingCalls } from "./calls.ts";
-import type { AnyKind, Note } from "./cell.ts";
-import { Cell, OutboxOf } from "./cell.ts";
+import type { AnyKind, Note, Turn } from "./cell.ts";
+import { Cell, CellOutbox, TurnQueue } from "./cell.ts";
 import { Connections } from "./connections.ts";
 import { decodeEnvelope } from "./envelope.ts";
-import type { Turn } from "./mailbox.ts";
-import { TurnQueue } from "./mailbox.ts";
-import type { WorkerEvents, WorkerPorts, WorkerStats } from "./ports.ts";
-import type { WorkerTraffic } from "./vitals.ts";
-import { PeerLinks } from "./peer-links.ts";
-import { PostOffice } from "./post-office.ts";
-import { RoutineRun } from "./routines.ts";
-import { Deadlines } from "./timers.ts";
+import type { WorkerEvents, WorkerPorts, WorkerStats, WorkerTraffic } from "./ports.ts";
+import { PeerLinks } from "./peers/peer-links.ts";
+import { MessageRouter } from "./message-router.ts";
+import { RoutineRun } from "./routine-runner.ts";
+import { Deadlines } from "./deadlines.ts";
 
 /** Turns per run before yielding to I/O events. */
 const TURNS_PER_RUN_MAX = 10_000;
@@ -38,7 +35,7 @@ export class Worker {
   private readonly calls: PendingCalls;
   private readonly connections: Connections;
   readonly peers: PeerLinks;
-  readonly post: PostOffice;
+  readonly router: MessageRouter;
   private readonly environment: Environment;
   /** New routines. Each starts after all notes of the turn that created it have been executed. */
   private readonly starting: RoutineRun[] = [];
@@ -65,11 +62,11 @@ export class Worker {
       uint32: () => random.uint32(),
       bytes: (length) => random.bytes(length),
     };
-    this.post = new PostOffice(ports, kinds, this.calls, this.queue);
+    this.router = new MessageRouter(ports, kinds, this.calls, this.queue);
     links.subscribe({
       envelope: (fromWorker, envelope) =>
         this.enter(() => {
-          for (const message of decodeEnvelope(envelope)) this.post.receive(fromWorker, message);
+          for (const message of decodeEnvelope(envelope)) this.router.receive(fromWorker, message);
         }),
       down: (workerIndex) => this.enter(() => this.calls.workerDown(workerIndex)),
       up: () => {},
@@ -93,13 +90,13 @@ export class Worker {
   ): void {
     const waiter: Waiter = { settle: (outcome) => done(outcome as Outcome<R>) };
     if (this.ended) return done(failure("stopped", "the worker has ended"));
-    this.enter(() => this.post.ask(to, kind, args, timeoutMs, waiter));
+    this.enter(() => this.router.ask(to, kind, args, timeoutMs, waiter));
   }
 
   stats(): WorkerStats {
     const { messages, bytes } = this.queue.weigh();
     return {
-      actors: this.post.actors,
+      actors: this.router.actors,
       mailboxMessages: messages,
       mailboxBytes: bytes,
       pendingCalls: this.calls.size,
@@ -108,7 +105,7 @@ export class Worker {
   }
 
   traffic(): WorkerTraffic {
-    const { envelopesSent, envelopeBytesSent } = this.post;
+    const { envelopesSent, envelopeBytesSent } = this.router;
     return { envelopesSent, envelopeBytesSent, lanes: this.peers.stats() };
   }
 
@@ -120,12 +117,12 @@ export class Worker {
   // ------------------------------------------------------------ turns
 
   /** Runs an external event inside the worker, then all the turns that it causes. */
-  enter(happening: () => void): void {
+  enter(event: () => void): void {
     if (this.ended) return;
-    if (this.running) return happening();
+    if (this.running) return event();
     this.running = true;
     try {
-      happening();
+      event();
       this.startRoutines();
       this.takeTurns();
     } catch (error) {
@@ -140,14 +137,14 @@ export class Worker {
   }
 
   /** Implements `giveWay` from routine.ts. */
-  giveWay(restMs: number, goOn: () => void): void {
+  giveWay(restMs: number, resume: () => void): void {
     const { clock } = this.ports;
     const before = this.turnsTaken;
     clock.soon(() => {
       this.turnsBetween += this.turnsTaken - before;
-      if (restMs === 0 || this.turnsBetween === 0) return this.enter(goOn);
+      if (restMs === 0 || this.turnsBetween === 0) return this.enter(resume);
       this.turnsBetween = 0;
-      clock.startTimer(restMs, () => this.enter(goOn));
+      clock.startTimer(restMs, () => this.enter(resume));
     });
   }
 
@@ -162,7 +159,7 @@ export class Worker {
         break;
       }
     }
-    this.post.flush();
+    this.router.flush();
   }
 
   private runLater(): void {
@@ -181,8 +178,7 @@ export class Worker {
       if ("resume" in turn) {
         turn.resume();
       } else {
-        cell.queuedMessages -= 1;
-        cell.queuedBytes -= turn.bytes;
+        cell.noteDequeued(turn.bytes);
         const handlers = cell.handlers as Record<string, Handler | undefined>;
         const handler = handlers[turn.method];
         assert(handler !== undefined, `${cell.ref.kind} has no handler ${turn.method}`);
@@ -219,25 +215,25 @@ export class Worker {
   private carryOutNote(cell: Cell, note: Note): void {
     switch (note.note) {
       case "tell":
-        return this.post.tell(note.to, note.kind, note.args);
+        return this.router.tell(note.to, note.kind, note.args);
       case "ask": {
         const { timeoutMs, context, into } = note.options;
         const waiter: Waiter = {
-          settle: (outcome) => this.post.deliverCast(cell, into, { outcome, context }),
+          settle: (outcome) => this.router.deliverCast(cell, into, { outcome, context }),
         };
-        return this.post.ask(note.to, note.kind, note.args, timeoutMs, waiter);
+        return this.router.ask(note.to, note.kind, note.args, timeoutMs, waiter);
       }
       case "reply":
-        return this.post.reply(cell, note.to, note.value);
+        return this.router.reply(cell, note.to, note.value);
       case "pass":
-        return this.post.pass(cell, note.to, note.kind, note.args, note.replyTo);
+        return this.router.pass(cell, note.to, note.kind, note.args, note.replyTo);
       case "run": {
         const { options } = note;
         const finish =
           options === undefined
             ? undefined
             : (outcome: Outcome<unknown>) =>
-                this.post.deliverCast(cell, options.into, { outcome, context: options.context });
+                this.router.deliverCast(cell, options.into, { outcome, context: options.context });
         return void this.starting.push(new RoutineRun(this, cell, note.routine, finish));
       }
       case "startTimer":
@@ -257,7 +253,7 @@ export class Worker {
       case "peer":
         return this.peers.carryOut(cell, note.command);
       case "giveAway":
-        return void this.post.given.add(note.buffer);
+        return void this.router.given.add(note.buffer);
       case "log":
         return this.ports.log.write(note.level, note.event, note.fields);
       case "span":
@@ -274,7 +270,7 @@ export class Worker {
     const timer = this.ports.clock.startTimer(Math.max(0, delayMs), () => {
       if (cell.timers.get(name) !== timer) return;
       cell.timers.delete(name);
-      this.enter(() => this.post.deliverCast(cell, kind, args));
+      this.enter(() => this.router.deliverCast(cell, kind, args));
     });
     cell.timers.set(name, timer);
   }
@@ -282,30 +278,30 @@ export class Worker {
   // ------------------------------------------------------------ actors
 
   private create(kindName: string, key: string, settings: unknown): void {
-    const kind = this.post.kindOf(kindName);
-    const ours = this.post.placeOf({ kind: kindName, key }) === this.index;
+    const kind = this.router.kindOf(kindName);
+    const ours = this.router.placeOf({ kind: kindName, key }) === this.index;
     assert(ours, `${kindName} ${key} does not live on worker ${this.index}`);
-    if (this.post.find(kindName, key) !== undefined) return;
+    if (this.router.find(kindName, key) !== undefined) return;
     const cell = new Cell(kind, key);
-    const out = new OutboxOf(cell, this.index, this.ports.links.workerCount);
-    this.post.add(cell);
+    const out = new CellOutbox(cell, this.index, this.ports.links.workerCount);
+    this.router.add(cell);
     cell.handlers = kind.create(settings, out as never, this.environment) as Handlers<Protocol>;
     this.carryOut(cell);
   }
 
   private remove(ref: ActorRef<Protocol>): void {
-    const cell = this.post.find(ref.kind, ref.key);
+    const cell = this.router.find(ref.kind, ref.key);
     if (cell === undefined) return;
-    this.post.remove(cell);
-    this.bury(cell);
+    this.router.remove(cell);
+    this.releaseResources(cell);
     for (const replyTo of cell.held.all()) {
-      this.post.refuse(replyTo, failure("stopped", `${ref.kind} ${ref.key} was stopped`));
+      this.router.refuse(replyTo, failure("stopped", `${ref.kind} ${ref.key} was stopped`));
     }
     cell.held.clear();
   }
 
   /** Releases an actor's timers, sockets and peer streams. */
-  private bury(cell: Cell): void {
+  private releaseResources(cell: Cell): void {
     cell.alive = false;
     for (const timer of cell.timers.values()) this.ports.clock.stopTimer(timer);
     cell.timers.clear();
@@ -336,7 +332,7 @@ export class Worker {
     this.queue.clear();
     this.calls.close();
     this.deadlines.close();
-    for (const cell of this.post.all()) this.bury(cell);
+    for (const cell of this.router.all()) this.releaseResources(cell);
     this.events.ended(end);
   }
 }

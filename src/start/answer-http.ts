@@ -68,6 +68,6 @@ async function shownCertificates({ listeners, quorum }: BrokerSettings) {
     all.push({ listener: quorum.tls.listener, tls: quorum.tls });
   }
   if (all.length === 0) return undefined;
-  const { ShownCertificates } = await import("../net/shown-certificates.ts");
-  return new ShownCertificates(all, realClock.wallMs());
+  const { ListenerCertificates } = await import("../net/tls-material.ts");
+  return new ListenerCertificates(all, realClock.wallMs());
 }

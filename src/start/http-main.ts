@@ -8,8 +8,8 @@ import { serveHttp } from "../http/server.ts";
 import { healthRoutes } from "../http/routes/health.ts";
 import { historyRoutes } from "../http/routes/history.ts";
 import { routesOfMetrics } from "../http/routes/metrics.ts";
-import { giveMemoryBack } from "../runtime/threads/memory-after-start.ts";
+import { shrinkHeap } from "../runtime/threads/memory-after-start.ts";
 
 const data = workerData as HttpThreadData;
-const metricsRoutes = routesOfMetrics(data.settings, giveMemoryBack);
+const metricsRoutes = routesOfMetrics(data.settings, shrinkHeap);
 serveHttp(data, [...healthRoutes, ...historyRoutes, ...metricsRoutes]);

@@ -85,7 +85,7 @@ export async function startNode(options: StartNodeOptions): Promise<RunningNode>
   });
   makeRoomInPool(options);
   // Threads are the slowest to start, so start them first.
-  const threading = await (options.workers === 0 ? inlineWorker : workerWorkers)(options, jobs);
+  const threading = await (options.workers === 0 ? inlineWorker : threadedWorkers)(options, jobs);
   const lock = new DirectoryLocks(options.log);
   try {
     if (!options.inMemory) await lock.take(options.config);
@@ -107,10 +107,10 @@ async function startLocked(
 ): Promise<RunningNode> {
   const { config, workers, inMemory } = options;
   const log = await createLog(options.log, { nodeId: config.nodeId });
-  for (const doubt of await listenerDoubts(config)) log.write("warn", doubt, {});
-  tellOfOpenListener(config, log);
+  for (const doubt of await listenerWarnings(config)) log.write("warn", doubt, {});
+  warnOfOpenListener(config, log);
   const nodeTls = await nodeTlsOf(config);
-  if (nodeTls?.isNamed !== true) tellOfNamelessNodes(config, log);
+  if (nodeTls?.isNamed !== true) warnOfUnidentifiedNodes(config, log);
   const threads = threading.threads(log);
   const ports = { threads, sockets: tcpSockets, clock: clockOf(options), log };
   const workerExtras: Omit<RealWorkerSettings, "config" | "doorCount"> = {
@@ -123,7 +123,7 @@ async function startLocked(
   const nodeOptions: NodeOptions = {
     config,
     workerCount: Math.max(1, workers),
-    hasAside: hasAside(options),
+    hasMetadataWorker: hasMetadataWorker(options),
     readyWithinMs: READY_WITHIN_MS,
     dataOutlivesWorkers: workers === 0 || !inMemory,
     workerExtras,
@@ -140,7 +140,7 @@ async function startLocked(
   const node = new Node(ports, nodeOptions, (reason) => {
     void release().then(() => options.onFailed(reason));
   });
-  http = await beginHttp(options, node, log);
+  http = await startHttp(options, node, log);
   stopFollowing = await followAllTokenKeys(config, node, log);
   const opened = await new Promise<Opened | Refused>((resolve) => {
     options.cancel?.addEventListener("abort", () => node.cancelStart(), { once: true });
@@ -155,8 +155,8 @@ async function startLocked(
     address: opened.address,
     http: http?.address ?? null,
     async query<K extends NodeQuery>(name: K, args: WorkerRequests[K]["args"]) {
-      type Answer = Outcome<WorkerRequests[K]["reply"]>;
-      return need(await new Promise<Answer>((resolve) => node.query(name, args, resolve)));
+      type Reply = Outcome<WorkerRequests[K]["reply"]>;
+      return need(await new Promise<Reply>((resolve) => node.query(name, args, resolve)));
     },
     counts: () => new Promise((resolve) => node.count(resolve)),
     async stop(withinMs) {
@@ -169,7 +169,7 @@ async function startLocked(
 }
 
 /** Starts HTTP before the node, so that health checks can observe startup. */
-async function beginHttp(
+async function startHttp(
   { config, isBackground = false }: StartNodeOptions,
   node: Node,
   log: Logger,
@@ -184,7 +184,7 @@ function clockOf({ isBackground }: StartNodeOptions): Clock {
 }
 
 /** Only a multi-threaded node that talks to other nodes gets a separate metadata worker. */
-function hasAside({ workers, config }: StartNodeOptions): boolean {
+function hasMetadataWorker({ workers, config }: StartNodeOptions): boolean {
   return workers > 0 && config.quorum.listen !== null;
 }
 
@@ -192,7 +192,9 @@ function hasAside({ workers, config }: StartNodeOptions): boolean {
 function sharesOfPool(options: StartNodeOptions): number {
   const { workers, config } = options;
   const directories = config.logDirectories.length;
-  return directories * Math.max(1, workers) + (hasAside(options) || directories > 1 ? 1 : 0);
+  return (
+    directories * Math.max(1, workers) + (hasMetadataWorker(options) || directories > 1 ? 1 : 0)
+  );
 }
 
 /** All workers share libuv's thread pool, whose size is fixed on first use. */
@@ -214,7 +216,7 @@ function poolThreadsMax(options: StartNodeOptions, log: Logger): number {
   const { workers, config } = options;
   const heldByOne = Math.max(1, workers) * eachMax;
   const isTooSmall = config.logDirectories.length > 1 && heldByOne >= threads;
-  if (isTooSmall || (hasAside(options) && shares > threads)) {
+  if (isTooSmall || (hasMetadataWorker(options) && shares > threads)) {
     const why =
       "there are too few threads for file operations, so one hung disk can delay the others: " +
       `set UV_THREADPOOL_SIZE=${poolThreadsWanted(shares)} in the environment before starting the process`;
@@ -245,7 +247,7 @@ export async function nodeTlsOf({ nodeId, quorum }: BrokerSettings): Promise<Nod
 }
 
 /** Warns if clients have to authenticate but nodes don't. */
-function tellOfNamelessNodes({ quorum, listeners }: BrokerSettings, log: Logger): void {
+function warnOfUnidentifiedNodes({ quorum, listeners }: BrokerSettings, log: Logger): void {
   if (quorum.listen === null || !listeners.some(({ security }) => knowsClients(security))) return;
   const event =
     "nodes aren't identified by certificate, so anything that reaches the controller listener can impersonate one; run gofka secure to create node certificates";
@@ -269,8 +271,7 @@ async function followAllTokenKeys(
       const follower = new TokenKeyFollower(tokens, {
         read: (text) => node.tokenKeysRead(name, text),
         failed: (reason) => {
-          const event =
-            "failed to fetch the token signing keys; the previous keys stay in use";
+          const event = "failed to fetch the token signing keys; the previous keys stay in use";
           log.write("error", event, { listener: name, url: tokens.jwksUrl, reason });
         },
       });
@@ -281,7 +282,7 @@ async function followAllTokenKeys(
   return () => followers.forEach((follower) => follower.stop());
 }
 
-function tellOfOpenListener({ listeners }: BrokerSettings, log: Logger): void {
+function warnOfOpenListener({ listeners }: BrokerSettings, log: Logger): void {
   const open = listeners.find(
     ({ host, security }) => !/^(127\.|::1$|localhost$)/i.test(host) && !knowsClients(security),
   );
@@ -295,16 +296,16 @@ function tellOfOpenListener({ listeners }: BrokerSettings, log: Logger): void {
  * Returns warnings about listener certificates that clients may reject. Throws if a listener has no
  * usable certificate. Workers read the files again, since they can be replaced at runtime.
  */
-export async function listenerDoubts({ listeners }: BrokerSettings): Promise<readonly string[]> {
-  const doubts: string[] = [];
+export async function listenerWarnings({ listeners }: BrokerSettings): Promise<readonly string[]> {
+  const warnings: string[] = [];
   for (const { name, security } of listeners) {
     if (!security?.tls) continue;
     const { readTls } = await import("../net/tls-material.ts");
     const read = readTls(security.tls, realClock.wallMs());
     if (!read.ok) throw new StartRefused(`TLS of the listener ${name}: ${read.detail}`);
-    if (read.value.doubt !== null) doubts.push(`listener ${name}: ${read.value.doubt}`);
+    if (read.value.doubt !== null) warnings.push(`listener ${name}: ${read.value.doubt}`);
   }
-  return doubts;
+  return warnings;
 }
 
 type Threading = {
@@ -327,14 +328,14 @@ async function inlineWorker(options: StartNodeOptions, jobs: JobPool): Promise<T
 }
 
 /** Imports lazily, because worker threads pull in Piscina and Comlink. */
-async function workerWorkers(options: StartNodeOptions, jobs: JobPool): Promise<Threading> {
+async function threadedWorkers(options: StartNodeOptions, jobs: JobPool): Promise<Threading> {
   const { createThreads } = await import("../runtime/threads/threads.ts");
   const workerModule = siblingUrl(import.meta.url, "worker-main");
   const { workers: workerCount, log, ahead, isBackground = false } = options;
   const threads = createThreads({
     workerModule: new URL(workerModule),
     workerCount,
-    hasAside: hasAside(options),
+    hasMetadataWorker: hasMetadataWorker(options),
     ahead,
     log,
     jobs,
@@ -363,8 +364,8 @@ class DirectoryLocks {
     const { logDirectories, logDirectory, metadataLogDirectory } = config;
     for (const directory of new Set([...logDirectories, metadataLogDirectory])) {
       const locked = await lockDirectory(directory, {
-        waits: (sentence) => void this.#tell("info", sentence),
-        lost: (sentence) => void this.#tell("fatal", sentence),
+        waits: (sentence) => void this.#log("info", sentence),
+        lost: (sentence) => void this.#log("fatal", sentence),
       });
       if (locked.ok) this.#held.push(locked.value);
       // An unusable directory just goes offline, unless it's the first one or holds the metadata
@@ -384,7 +385,7 @@ class DirectoryLocks {
     for (const lock of this.#held.splice(0)) await lock.release();
   }
 
-  async #tell(level: "info" | "fatal", sentence: string): Promise<void> {
+  async #log(level: "info" | "fatal", sentence: string): Promise<void> {
     (await createLog(this.#logOptions)).write(level, sentence, {});
   }
 }

@@ -60,7 +60,7 @@ export function lastingWorker(
   if (inMemory) return { createWorker: workerOn(memoryDisk(), sockets), close: () => {} };
   const { openFilesMax } = shareDescriptors(descriptorLimit(), 1);
   const roots = rootsOf(config);
-  const disk = realDisk({ onTheSpotBytesMax: Infinity, openFilesMax, roots, reserve });
+  const disk = realDisk({ inlineBytesMax: Infinity, openFilesMax, roots, reserve });
   return { createWorker: workerOn(disk, sockets), close: () => disk.close() };
 }
 
@@ -78,7 +78,7 @@ export function diskFor(
 ): Disk {
   if (inMemory) return memoryDisk();
   const { openFilesMax } = shareDescriptors(descriptorLimit(), links.workerCount);
-  const isAside = links.workerIndex >= links.workerCount;
+  const isMetadataWorker = links.workerIndex >= links.workerCount;
   const shared = {
     poolThreadsMax,
     roots: rootsOf(config),
@@ -86,7 +86,7 @@ export function diskFor(
     avoidsWaiting: config.quorum.listen !== null && !isOnlyVoter(config),
   };
   // On a hung disk, a synchronous write would block the metadata worker and the node's heartbeats.
-  return realDisk({ openFilesMax, ...(isAside ? { onTheSpotBytesMax: -1 } : shared) });
+  return realDisk({ openFilesMax, ...(isMetadataWorker ? { inlineBytesMax: -1 } : shared) });
 }
 
 /** Returns a worker factory for a disk that may outlive the workers. */

@@ -121,7 +121,7 @@ export class Log {
   }
 
   /** Accepts the log as complete. Call this when the replica becomes leader. */
-  makeSure(): void {
+  clearUnsure(): void {
     this.state.clearUnsure();
   }
 
@@ -216,7 +216,7 @@ export class Log {
   /**
    * Whether a power failure could still undo a roll or a segment removal. If so, call `syncNames`.
    */
-  get owesNames(): boolean {
+  get hasUnsyncedNames(): boolean {
     return this.state.unsyncedNames.any;
   }
 

@@ -9,8 +9,7 @@ import { request as httpsRequest } from "node:https";
 import { errorText } from "../../protocol/src/base/error-text.ts";
 import { clearTimeout, setTimeout } from "../../protocol/src/base/timers.ts";
 import type { TracingSettings } from "../config/monitoring-config.ts";
-import type { Logger } from "../runtime/ports.ts";
-import type { Span, SpanPlace, Spans } from "../runtime/spans.ts";
+import type { Logger, Span, SpanContext, Spans } from "../runtime/ports.ts";
 
 export const exportBounds = {
   waitingMax: 2_048,
@@ -146,7 +145,7 @@ function spanOf(span: Span) {
     startTimeUnixNano: nanoseconds(startMs),
     endTimeUnixNano: nanoseconds(startMs + durationMs),
     attributes: attributesOf(attributes),
-    links: links.map(({ traceId: trace, spanId: id }: SpanPlace) => ({
+    links: links.map(({ traceId: trace, spanId: id }: SpanContext) => ({
       traceId: trace,
       spanId: id,
     })),

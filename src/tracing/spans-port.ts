@@ -4,8 +4,7 @@
 // Runs on: every worker thread that serves clients.
 
 import type { TracingSettings } from "../config/monitoring-config.ts";
-import type { Logger } from "../runtime/ports.ts";
-import type { Span, Spans } from "../runtime/spans.ts";
+import type { Logger, Span, Spans } from "../runtime/ports.ts";
 
 /** Spans to buffer while the exporter loads, which takes only milliseconds. */
 const EARLY_MAX = 100;

@@ -86,7 +86,7 @@ describe("gofka secure", () => {
     await admin.createTopic("mine");
     using stranger = as("guess");
     await assert.rejects(stranger.metadata(), /authentication failed|connection/);
-    assert.doesNotMatch(node.stderr, /without a login/);
+    assert.doesNotMatch(node.stderr, /this listener has no authentication/);
   });
 
   it("reuses the authorities for more nodes, and overwrites nothing", async (t) => {

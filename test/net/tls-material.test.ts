@@ -63,7 +63,7 @@ describe("what a listener shows and believes", () => {
       outcomeOf({ ...settings, keyPassword: "x" }),
       /cannot be opened with ssl\.key\.password/,
     );
-    assert.match(outcomeOf(settings), /if it is locked, set ssl\.key\.password/);
+    assert.match(outcomeOf(settings), /if it is encrypted, set ssl\.key\.password/);
   });
 
   const wrong: readonly [string, TlsSettings, RegExp][] = [
@@ -113,6 +113,6 @@ describe("what a listener shows and believes", () => {
     };
     assert.equal(doubtAt(0), null);
     assert.match(doubtAt(3 * 86_400_000) ?? "", /has ended/);
-    assert.match(doubtAt(-3 * 86_400_000) ?? "", /begins only/);
+    assert.match(doubtAt(-3 * 86_400_000) ?? "", /not valid until/);
   });
 });

@@ -9,7 +9,7 @@ import { connect as connectTls } from "node:tls";
 import type { TestContext } from "node:test";
 import { describe, it } from "node:test";
 import type { Outcome } from "../../protocol/src/base/outcome.ts";
-import { TlsGuard } from "../../src/net/tls-server.ts";
+import { TlsAcceptor } from "../../src/net/tls-server.ts";
 import { readTls } from "../../src/net/tls-material.ts";
 import type { SocketAddress } from "../../src/runtime/ports.ts";
 import type { ClientAuth } from "../../protocol/src/base/tls-settings.ts";
@@ -43,7 +43,7 @@ async function guarded(
     },
     renewed: (outcome: Outcome<null>) => void renewals.push(outcome.ok ? "taken" : outcome.detail),
   };
-  const guard = new TlsGuard(settings, read.value, events, whose, handshakeMs);
+  const guard = new TlsAcceptor(settings, read.value, events, whose, handshakeMs);
   let letIn = 0;
   const server: Server = guard.createServer({}, (socket) => {
     letIn += 1;
@@ -172,5 +172,5 @@ it("a certificate that begins a moment later is used from then on", async (t) =>
   // What is signed is good for a day before.
   authority.sign("node", {}, "node.pem", Date.now() + DAY_MS + 4_000);
   await until("it is taken", () => renewals.includes("taken"));
-  assert.match(renewals[0]!, /begins only/);
+  assert.match(renewals[0]!, /not valid until/);
 });

@@ -62,7 +62,7 @@ function stopped(
   assert.ok("settings" in resolved);
   const options = {
     workerCount: 1,
-    hasAside: false,
+    hasMetadataWorker: false,
     readyWithinMs: 1,
     dataOutlivesWorkers: true,
     workerExtras: {},

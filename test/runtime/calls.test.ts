@@ -5,7 +5,7 @@ import { describe, it } from "node:test";
 import type { Outcome } from "../../protocol/src/base/outcome.ts";
 import { success } from "../../protocol/src/base/outcome.ts";
 import { PendingCalls } from "../../src/runtime/calls.ts";
-import { Deadlines } from "../../src/runtime/timers.ts";
+import { Deadlines } from "../../src/runtime/deadlines.ts";
 import { FakeClock } from "../support/fake-ports.ts";
 
 class Desk {

@@ -79,7 +79,9 @@ function newWriter() {
   worker.spawn(writerKind, "0", null);
   const events = listener?.connection(connection) as ConnectionEvents;
   const write = (...chunks: Uint8Array[]): void =>
-    worker.enter(() => worker.post.tell(refTo<WriterProtocol>("writer", "0"), "write", { chunks }));
+    worker.enter(() =>
+      worker.router.tell(refTo<WriterProtocol>("writer", "0"), "write", { chunks }),
+    );
   const drain = (): void => {
     bufferedBytes = 0;
     events.drained();

@@ -95,7 +95,7 @@ function heardAfter(message: keyof NoterProtocol): readonly string[] {
   const ports = fakePorts(new FakeLinks(1).ends[0]!, clock, { submit: () => success(0) });
   const worker = new Worker(ports, [kind as never], { ended: () => {}, stopNode: () => {} });
   worker.spawn(kind, "0", null);
-  worker.enter(() => worker.post.tell(self, message, {}));
+  worker.enter(() => worker.router.tell(self, message, {}));
   clock.advance(1_000);
   return heard;
 }

@@ -110,7 +110,7 @@ describe("the bulk lane", () => {
       assert.ok(sent < 100, "it has a bound");
       sendBulk(a, 2, new Uint8Array(MIB));
     }
-    assert.match(events(a, "bulk closed")[0]!.detail!, /bytes wait/);
+    assert.match(events(a, "bulk closed")[0]!.detail!, /bytes are queued/);
     const before = a.heard.length;
     sendBulk(a, 2, "into the void", 1);
     assert.match(a.heard[before]!.detail!, /no connection/);

@@ -4,7 +4,7 @@
 import assert from "node:assert/strict";
 import { describe, test } from "node:test";
 import fc from "fast-check";
-import { decodePeerMessage, encodePeerMessage } from "../../src/runtime/peer-envelope.ts";
+import { decodePeerMessage, encodePeerMessage } from "../../src/runtime/peers/message-codec.ts";
 
 /** A message whose head is these bytes, with `blobs` empty blobs. */
 function withHead(head: readonly number[], blobs = 0): Uint8Array {

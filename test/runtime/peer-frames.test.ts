@@ -2,8 +2,8 @@ import assert from "node:assert/strict";
 import { describe, test } from "node:test";
 import { joined } from "../../protocol/src/base/bytes.ts";
 import { Prng } from "../../src/base/prng.ts";
-import type { Framed } from "../../src/runtime/peer-frames.ts";
-import { frameOf, FrameReader, goodbye, stillHere } from "../../src/runtime/peer-frames.ts";
+import type { Framed } from "../../src/runtime/peers/frames.ts";
+import { frameOf, FrameReader, goodbye, heartbeatFrame } from "../../src/runtime/peers/frames.ts";
 import { freshBuffers } from "../support/fake-ports.ts";
 
 const SIZES = [1, 3, 200, 4096, 4097, 70_000];
@@ -30,7 +30,7 @@ describe("frames of the bulk lane", () => {
       );
       const wire = joined([
         ...messages.flatMap((parts) => [
-          ...(prng.chance(0.3) ? [stillHere] : []),
+          ...(prng.chance(0.3) ? [heartbeatFrame] : []),
           ...frameOf(parts),
         ]),
         goodbye,

@@ -173,7 +173,7 @@ describe("worker", () => {
     clock.advance(49);
     assert.ok(answer.outcome === undefined);
     clock.advance(10);
-    first.enter(() => first.post.tell(echoRef("0"), "release", {}));
+    first.enter(() => first.router.tell(echoRef("0"), "release", {}));
     assert.equal((answer.outcome as unknown as { fault: string }).fault, "timeout");
   });
 
@@ -241,7 +241,7 @@ describe("worker", () => {
 
   it("remembers a signal fired before anyone waits, and gives up in time", () => {
     const { first, clock } = newWorkers(1);
-    first.enter(() => first.post.tell(echoRef("0"), "release", {}));
+    first.enter(() => first.router.tell(echoRef("0"), "release", {}));
     assert.deepEqual(
       askOutside(first, "0", "waitForRelease", { timeoutMs: 100 }).outcome,
       success(true),
@@ -256,8 +256,8 @@ describe("worker", () => {
     const { first, clock } = newWorkers(1);
     heard.length = 0;
     first.enter(() => {
-      first.post.tell(echoRef("0"), "startReminder", { text: "old", delayMs: 10 });
-      first.post.tell(echoRef("0"), "startReminder", { text: "new", delayMs: 20 });
+      first.router.tell(echoRef("0"), "startReminder", { text: "old", delayMs: 10 });
+      first.router.tell(echoRef("0"), "startReminder", { text: "new", delayMs: 20 });
     });
     clock.advance(100);
     assert.deepEqual(heard, ["remind:new"]);
@@ -276,7 +276,7 @@ describe("worker", () => {
       });
       heard.length = 0;
       const held = askOutside(first, "0", "hold", {});
-      first.enter(() => first.post.tell(echoRef("0"), "fail", { how }));
+      first.enter(() => first.router.tell(echoRef("0"), "fail", { how }));
       assert.equal(ends.length, 1);
       assert.equal(ends[0]?.kind, kind);
       assert.deepEqual(heard, []);

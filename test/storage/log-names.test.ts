@@ -57,7 +57,7 @@ describe("names of an earlier process", () => {
       driver.run(log.sync());
       // The next one has room in it.
       append(driver, log, 1);
-      assert.ok(log.owesNames);
+      assert.ok(log.hasUnsyncedNames);
       mustLast(bench, options);
     }
   });

@@ -83,7 +83,7 @@ describe("buffers of what was read for many", () => {
     rounds: number,
     holds: (round: number, reader: number) => boolean,
   ) {
-    const disk = realDisk({ onTheSpotBytesMax: Infinity });
+    const disk = realDisk({ inlineBytesMax: Infinity });
     // All else is answered on the spot.
     const submit: Disk["submit"] = (request, done) =>
       request.operation === "syncDirectory" || request.operation === "datasync"

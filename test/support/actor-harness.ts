@@ -239,7 +239,7 @@ export class ActorHarness {
       links: {
         workerIndex: 0,
         workerCount: 1,
-        asideIndex: 0,
+        metadataWorkerIndex: 0,
         isUp: () => true,
         post: () => unused("other worker"),
         subscribe: () => {},

@@ -1,8 +1,8 @@
 // The bulk lane of a worker in the form of the Peers port, so that one contract holds for every lane.
 
-import type { BulkPorts } from "../../src/runtime/peer-bulk.ts";
-import { acceptBulk, dialBulk } from "../../src/runtime/peer-bulk.ts";
-import { Newcomer } from "../../src/runtime/newcomer.ts";
+import type { BulkPorts } from "../../src/runtime/peers/bulk-stream.ts";
+import { acceptBulk, dialBulk } from "../../src/runtime/peers/bulk-stream.ts";
+import { ConnectionSniffer } from "../../src/runtime/connections.ts";
 import type {
   ConnectionEvents,
   PeerDialEvents,
@@ -37,7 +37,7 @@ export function bulkPeers(ports: BulkPorts, dialled: number): AnyPeers {
             const nodeCame = (rest: Uint8Array): ConnectionEvents =>
               acceptBulk(ports, connection, rest, { ...options, ...self }, events.accepted);
             const isNode = connection.certifiedNode !== undefined;
-            return isNode ? nodeCame(nothing) : new Newcomer(connection, client, nodeCame);
+            return isNode ? nodeCame(nothing) : new ConnectionSniffer(connection, client, nodeCame);
           },
         },
       ),

@@ -80,7 +80,7 @@ export function* compact(
         [1, 2],
         [3, 4],
       ],
-      mayGoOn: () => true,
+      shouldContinue: () => true,
     });
     yield* compaction.mapKeys();
     while (compaction.hasMore) {

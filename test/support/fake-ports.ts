@@ -76,7 +76,7 @@ export class FakeLinks {
       this.ends.push({
         workerIndex,
         workerCount,
-        asideIndex: 0,
+        metadataWorkerIndex: 0,
         isUp: (other) => !this.downWorkers.has(other),
         post: (to, envelope) => {
           this.posts += 1;

@@ -46,7 +46,12 @@ export function setUp(seed: number) {
     const ports = {
       clock: new SimClock(life, new SimWall(0), prng.stream("clock"), 1),
       random: new SimRandom(prng.stream("random")),
-      links: { workerIndex, workerCount: WORKERS, asideIndex: workerIndex, subscribe: () => {} },
+      links: {
+        workerIndex,
+        workerCount: WORKERS,
+        metadataWorkerIndex: workerIndex,
+        subscribe: () => {},
+      },
       disk: memoryDisk(),
       peers: new SimPeers(peers, machine, life),
       sockets: new SimSockets(life, place, machines),
@@ -60,8 +65,8 @@ export function setUp(seed: number) {
     const command = (what: PeerCommand): void => {
       worker.askFromOutside({ kind: "talker", key: "0" }, "do", what, 1, () => {});
     };
-    command({ do: "hear", lane: "control", channel: "talk" });
-    command({ do: "hear", lane: "bulk", channel: "talk" });
+    command({ do: "subscribe", lane: "control", channel: "talk" });
+    command({ do: "subscribe", lane: "bulk", channel: "talk" });
     command({
       do: "join",
       hello: { clusterId, nodeId, directoryId },

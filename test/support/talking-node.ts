@@ -19,7 +19,7 @@ const { kind, heard } = talkerOn(host, 0);
 const ports = {
   clock: realClock,
   random: realRandom,
-  links: { workerIndex: 0, workerCount: 1, asideIndex: 0, subscribe: () => {} },
+  links: { workerIndex: 0, workerCount: 1, metadataWorkerIndex: 0, subscribe: () => {} },
   disk: memoryDisk(),
   sockets: tcpSockets,
   peers: grpcPeers(null),
@@ -36,7 +36,7 @@ command({ do: "join", hello, listen: { host, port: PORT } });
 command({ do: "joinBulk", hello, runs });
 for (const lane of ["control", "bulk"] as const) {
   const address = { host: otherHost, port: lane === "bulk" ? CLIENT_PORT : PORT };
-  command({ do: "hear", lane, channel: "talk" });
+  command({ do: "subscribe", lane, channel: "talk" });
   command({ do: "dial", lane, nodeId, address });
   const say = { do: "send", lane, nodeId, channel: "talk", message: "hello" } as const;
   setInterval(() => command(say), SAY_AGAIN_MS);

@@ -168,7 +168,6 @@ export const layers: readonly Layer[] = [
     "src/runtime/pace.ts",
     "src/runtime/serial-queue.ts",
     "type src/runtime/ports.ts",
-    "type src/runtime/spans.ts",
   ]),
   layer(coordinatorKit, [...actorBasics, "src/actors/partition/messages.ts"]),
   replicatorHalf("leader"),

@@ -10,7 +10,7 @@ import { describe, it } from "node:test";
 import { Kafka, logLevel } from "kafkajs";
 import { traceParentIn } from "../../src/actors/front-door/tracing.ts";
 import { Gofka } from "../../src/library/index.ts";
-import type { Span } from "../../src/runtime/spans.ts";
+import type { Span } from "../../src/runtime/ports.ts";
 import { exportBounds, Exporter, otlpOf } from "../../src/tracing/exporter.ts";
 
 type Answer = (request: IncomingMessage, response: ServerResponse) => void;

@@ -75,7 +75,7 @@ export class BrokerLifecycle {
   }
 
   join(): void {
-    this.#out.peer({ do: "hear", lane: "control", channel: CHANNEL });
+    this.#out.peer({ do: "subscribe", lane: "control", channel: CHANNEL });
     this.#out.startTimer("brokers", 0, "brokersDue", {});
   }
 

@@ -17,7 +17,7 @@ import type {
 import {
   COPIED_EPOCH,
   DOUBTFUL_EPOCH,
-  UNTOLD_EPOCH,
+  UNKNOWN_EPOCH,
 } from "../../storage/data-directory/shutdown-marks.ts";
 import type { PartitionUpdate } from "./partition-change.ts";
 import { NO_LEADER } from "./partition-change.ts";
@@ -283,5 +283,5 @@ function isComplete(before: BrokerRegistration | undefined, found: FoundDirector
 }
 
 function isOfRun(run: BrokerRegistration, { brokerEpoch }: FoundDirectory): boolean {
-  return brokerEpoch === UNTOLD_EPOCH ? !writesEpochs(run) : brokerEpoch === run.brokerEpoch;
+  return brokerEpoch === UNKNOWN_EPOCH ? !writesEpochs(run) : brokerEpoch === run.brokerEpoch;
 }

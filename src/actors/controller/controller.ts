@@ -447,6 +447,6 @@ export const controllerActor: ActorKind<ControllerSelf, ControllerSettings> = {
     const handlers = operationHandlers((name, args, to) => controller.execute(name, args, to));
     return Object.assign(controller, handlers);
   },
-  placeOn: (_key, _workerCount, asideIndex) => asideIndex,
+  placeOn: (_key, _workerCount, metadataWorkerIndex) => metadataWorkerIndex,
   mailbox: { messagesMax: 100_000, bytesMax: 1024 * 1024 * 1024 },
 };

@@ -4,7 +4,7 @@
 //
 // Nodes of different releases exchange these messages. Don't change their format.
 
-import { firstQuestion } from "../../base/question-numbers.ts";
+import { firstCorrelationId } from "../../base/correlation-ids.ts";
 import type { Environment, Outbox } from "../../runtime/actor.ts";
 import type { Heartbeat } from "./broker-sessions.ts";
 import type { ControllerSelf } from "./messages.ts";
@@ -46,7 +46,7 @@ export class Forwarding {
 
   constructor(out: Pick<Outbox<ControllerSelf>, "peer">, environment: Pick<Environment, "uint32">) {
     this.#out = out;
-    this.#next = firstQuestion(environment);
+    this.#next = firstCorrelationId(environment);
   }
 
   get size(): number {

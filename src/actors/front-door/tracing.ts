@@ -7,7 +7,7 @@ import type { ProduceRequest } from "../../../protocol/src/kafka/messages/00-pro
 import { batchSizeAt, codecOf, recordsOf } from "../../../protocol/src/kafka/record-batch.ts";
 import type { TracingSettings } from "../../config/monitoring-config.ts";
 import type { Environment, Outbox, Protocol } from "../../runtime/actor.ts";
-import type { SpanPlace } from "../../runtime/spans.ts";
+import type { SpanContext } from "../../runtime/ports.ts";
 import type { ProduceReply, ProduceTimes } from "../partition/messages.ts";
 import type { PendingRequest } from "./connection/kafka-channel.ts";
 import type { Handler } from "./handlers/handler.ts";
@@ -154,7 +154,7 @@ function nameOf(code: number): string {
 
 // ------------------------------------------------------------ producers' trace context
 
-type TraceParent = SpanPlace & { readonly isSampled: boolean };
+type TraceParent = SpanContext & { readonly isSampled: boolean };
 
 const FORM = /^(?!ff)[0-9a-f]{2}-([0-9a-f]{32})-([0-9a-f]{16})-([0-9a-f]{2})(?:$|-)/;
 const BYTES_MAX = 256;

@@ -200,7 +200,7 @@ export class History implements Handlers<Self> {
 export const historyActor: ActorKind<Self, HistorySettings> = {
   kind: historyKind,
   create: (settings, out, environment) => new History(settings, out, environment),
-  placeOn: (_key, _workerCount, asideIndex) => asideIndex,
+  placeOn: (_key, _workerCount, metadataWorkerIndex) => metadataWorkerIndex,
   // Casts are never rejected. The actor limits its own queue of events.
   mailbox: { messagesMax: 10_000_000, bytesMax: 1024 * 1024 * 1024 },
 };

@@ -51,7 +51,7 @@ export class RemoteOffsets {
   constructor(out: Pick<Outbox<Protocol>, "peer">, environment: Pick<Environment, "monotonicMs">) {
     this.#out = out;
     this.#environment = environment;
-    out.peer({ do: "hear", lane: "bulk", channel: CHANNEL });
+    out.peer({ do: "subscribe", lane: "bulk", channel: CHANNEL });
   }
 
   /** Queries all nodes in parallel. Returns each node's extents in the order of its places. */

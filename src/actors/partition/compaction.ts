@@ -98,7 +98,7 @@ export class Compactor {
         [environment.uint32(), environment.uint32()],
         [environment.uint32(), environment.uint32()],
       ],
-      mayGoOn: () => this.isEnabled(),
+      shouldContinue: () => this.isEnabled(),
     });
     const done = yield* attempt(this.rewriteSegments(compaction));
     if (done.ok) return done.value;

@@ -123,7 +123,7 @@ export class Flusher {
   /** Syncs everything written so far, including files whose sync is in flight. Runs in the write queue. */
   *syncAll(): Routine<void> {
     const { replica } = this;
-    if (replica.log.owesNames) {
+    if (replica.log.hasUnsyncedNames) {
       const synced = yield* attempt(replica.log.syncNames());
       if (synced.ok) this.settle();
       else replica.fail(synced, "sync of the partition directory");
@@ -171,7 +171,7 @@ export class Flusher {
   /** Syncs the directory outside the write queue, because that takes tens of milliseconds on a busy disk. */
   private requestNameSync(): void {
     const { log, out } = this.replica;
-    if (this.isSyncingNames || !log.owesNames) return;
+    if (this.isSyncingNames || !log.hasUnsyncedNames) return;
     this.isSyncingNames = true;
     out.run(log.syncNames(), { context: {}, into: "namesSynced" });
   }
@@ -189,7 +189,7 @@ export class Flusher {
     }
     this.settle();
     this.checkRolledSegments();
-    if (!replica.log.owesNames) return true;
+    if (!replica.log.hasUnsyncedNames) return true;
     this.requestNameSync();
     return false;
   }

@@ -76,7 +76,7 @@ export class Leader {
   start(role: LeaderRole): void {
     const { replica } = this;
     const { log } = replica;
-    log.makeSure();
+    log.clearUnsure();
     log.epochs.assign(role.leaderEpoch, log.logEndOffset);
     this.watches.replicators.endAll(role.leaderEpoch, ErrorCode.FENCED_LEADER_EPOCH);
     if (replica.leadership === undefined) {

@@ -285,7 +285,7 @@ class Partition implements Handlers<Self> {
       segments: log.segmentCount,
       producerIds: log.producers.size,
       followerLag: leadership?.maxLag(log.logEndOffset) ?? 0,
-      hasLateTransaction: oldest !== undefined && environment.wallMs() - oldest.heardOfMs > lateMs,
+      hasLateTransaction: oldest !== undefined && environment.wallMs() - oldest.seenAtMs > lateMs,
       isUncleanable: this.compactor.isUncleanable,
     };
   }

@@ -238,8 +238,8 @@ export class Transactions {
     out.startTimer("transactions", delayMs, "transactionsDue", {});
   }
 
-  private overdueAtMs({ heardOfMs }: UnstableTransaction): number {
-    return heardOfMs + this.replica.settings.transactionMaxTimeoutMs + ABORT_GRACE_MS;
+  private overdueAtMs({ seenAtMs }: UnstableTransaction): number {
+    return seenAtMs + this.replica.settings.transactionMaxTimeoutMs + ABORT_GRACE_MS;
   }
 
   checkOverdue(): void {

@@ -46,8 +46,8 @@ export class RaftPeers {
     this.#otherQuorums = new OtherQuorums(out);
     const { listen, nodeId, clusterId, directoryId } = settings;
     if (listen === null) return;
-    out.peer({ do: "hear", lane: "control", channel: CHANNEL });
-    out.peer({ do: "hear", lane: "snapshot", channel: CHANNEL });
+    out.peer({ do: "subscribe", lane: "control", channel: CHANNEL });
+    out.peer({ do: "subscribe", lane: "snapshot", channel: CHANNEL });
     out.peer({ do: "join", hello: { clusterId, nodeId, directoryId }, listen });
     this.watch(settings.voters);
     // As in Kafka, a negative id marks a node whose real id isn't known yet.

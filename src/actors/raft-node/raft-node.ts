@@ -493,7 +493,7 @@ class RaftNode implements Handlers<RaftNodeSelf> {
 export const raftNodeActor: ActorKind<RaftNodeSelf, RaftNodeSettings> = {
   kind: raftNodeKind,
   create: (settings, out, environment) => new RaftNode(settings, out, environment),
-  placeOn: (_key, _workerCount, asideIndex) => asideIndex,
+  placeOn: (_key, _workerCount, metadataWorkerIndex) => metadataWorkerIndex,
   mailbox: { messagesMax: 100_000, bytesMax: 1024 * 1024 * 1024 },
 };
 

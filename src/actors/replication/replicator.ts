@@ -35,7 +35,7 @@ class Replicator implements Handlers<Self> {
       batchBytesMax,
     });
     this.#isrProposer = new IsrProposer(out, nodeId);
-    out.peer({ do: "hear", lane: "bulk", channel: CHANNEL });
+    out.peer({ do: "subscribe", lane: "bulk", channel: CHANNEL });
     for (let index = 0; index < out.workerCount; index++) {
       if (index === out.workerIndex) continue;
       out.tell(replicatorRef(index), "workerStarted", { workerIndex: out.workerIndex });

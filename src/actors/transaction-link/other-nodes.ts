@@ -1,7 +1,7 @@
 // Queues and pending questions for the transaction links of other nodes. Each node has its own, so
 // an unreachable node doesn't delay requests to the rest.
 
-import { firstQuestion } from "../../base/question-numbers.ts";
+import { firstCorrelationId } from "../../base/correlation-ids.ts";
 import { ErrorCode } from "../../../protocol/src/kafka/error-codes.ts";
 import type { Environment, PeerTarget, ReplyTo } from "../../runtime/actor.ts";
 import type { KnownBroker } from "../replication/messages.ts";
@@ -54,7 +54,7 @@ export class OtherNodes {
     environment: Pick<Environment, "monotonicMs" | "uint32">,
   ) {
     this.#out = out;
-    this.#next = firstQuestion(environment);
+    this.#next = firstCorrelationId(environment);
     this.#environment = environment;
   }
 

@@ -47,7 +47,7 @@ class TransactionLink implements Handlers<Self> {
     this.#settings = settings;
     this.#environment = environment;
     this.#others = new OtherNodes(out, environment);
-    out.peer({ do: "hear", lane: "bulk", channel: CHANNEL });
+    out.peer({ do: "subscribe", lane: "bulk", channel: CHANNEL });
   }
 
   // ------------------------------------------------------------ to a coordinator

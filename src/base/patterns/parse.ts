@@ -1,11 +1,18 @@
 // Parses a subscription pattern in RE2 syntax, which Kafka's group coordinator uses (KIP-848).
 // That's Perl's syntax without lookaround and backreferences, which need more than linear time.
 
-import { everything, folded, negated, single } from "./character-set.ts";
-import { Cursor } from "./cursor.ts";
-import { readBrackets, readEscapedCharacter, readEscapedClass } from "./escapes.ts";
-import type { Node, Place } from "./syntax.ts";
-import { PatternError } from "./syntax.ts";
+import type { CharacterSet } from "./character-set.ts";
+import {
+  everything,
+  folded,
+  negated,
+  perlClasses,
+  posixClasses,
+  range,
+  single,
+  unicodeClass,
+  union,
+} from "./character-set.ts";
 
 const MAX_DEPTH = 500;
 const MAX_REPEAT = 1000;
@@ -205,5 +212,217 @@ class Parser {
       throw new PatternError(`invalid repeat count: \`${this.#cursor.from(start)}\``);
     }
     return { least, most };
+  }
+}
+
+/** Zero-width assertions. */
+export type Place = "start" | "end" | "wordEdge" | "noWordEdge";
+
+export type Node =
+  | { readonly kind: "set"; readonly set: CharacterSet }
+  | { readonly kind: "place"; readonly place: Place }
+  /** An empty sequence matches the empty string. */
+  | { readonly kind: "sequence"; readonly items: readonly Node[] }
+  | { readonly kind: "choice"; readonly items: readonly Node[] }
+  | { readonly kind: "repeat"; readonly item: Node; readonly least: number; readonly most: number };
+
+/** An invalid pattern. The messages are RE2's. */
+export class PatternError extends Error {
+  override readonly name = "PatternError";
+}
+
+// ------------------------------------------------------------ escapes and bracket expressions
+
+const MAX_CODE_POINT = 0x10_ffff;
+
+const controls: ReadonlyMap<string, number> = new Map([
+  ["a", 7],
+  ["f", 12],
+  ["n", 10],
+  ["r", 13],
+  ["t", 9],
+  ["v", 11],
+]);
+
+/**
+ * Reads `\d`, `\pN` or `\P{Greek}`. Returns undefined and consumes nothing if no class starts here.
+ */
+function readEscapedClass(cursor: Cursor): CharacterSet | undefined {
+  if (cursor.peek() !== "\\") return undefined;
+  const letter = cursor.peek(1);
+  const perl = perlClasses.get(letter.toLowerCase());
+  if (perl !== undefined) {
+    cursor.skip(2);
+    return letter === letter.toLowerCase() ? perl : negated(perl);
+  }
+  if (letter !== "p" && letter !== "P") return undefined;
+  const start = cursor.at;
+  cursor.skip(2);
+  let name = cursor.next();
+  if (name === "{") {
+    const braced = cursor.until("}");
+    if (braced === undefined) throw wrongRange(cursor.from(start));
+    name = braced;
+  }
+  const isNegated = name.startsWith("^");
+  const set = unicodeClass(isNegated ? name.slice(1) : name);
+  if (set === undefined) throw wrongRange(cursor.from(start));
+  return isNegated === (letter === "P") ? set : negated(set);
+}
+
+/** Reads an escaped character. The cursor must be at the backslash. */
+function readEscapedCharacter(cursor: Cursor): number {
+  const start = cursor.at;
+  cursor.skip(1);
+  if (cursor.isDone()) throw new PatternError("trailing backslash at end of expression");
+  const letter = cursor.next();
+  const codePoint = codePointOf(letter, cursor);
+  if (codePoint === undefined || codePoint > MAX_CODE_POINT) {
+    throw new PatternError(`invalid escape sequence: \`${cursor.from(start)}\``);
+  }
+  return codePoint;
+}
+
+function codePointOf(letter: string, cursor: Cursor): number | undefined {
+  const control = controls.get(letter);
+  if (control !== undefined) return control;
+  // A single digit would be a backreference, which linear-time engines don't support.
+  if (letter === "0" || (/[1-7]/.test(letter) && /[0-7]/.test(cursor.peek()))) {
+    let digits = letter;
+    while (digits.length < 3 && /[0-7]/.test(cursor.peek())) digits += cursor.next();
+    return Number.parseInt(digits, 8);
+  }
+  if (letter === "x") {
+    const digits =
+      cursor.peek() === "{"
+        ? bracedHex(cursor)
+        : cursor.isDone()
+          ? ""
+          : cursor.next() + cursor.next();
+    return /^[0-9A-Fa-f]{1,8}$/.test(digits) ? Number.parseInt(digits, 16) : undefined;
+  }
+  return /[0-9A-Za-z]/.test(letter) ? undefined : letter.codePointAt(0);
+}
+
+function bracedHex(cursor: Cursor): string {
+  cursor.skip(1);
+  return cursor.until("}") ?? "";
+}
+
+/** Reads `[...]`. The cursor must be at the opening bracket. */
+function readBrackets(cursor: Cursor, ignoreCase: boolean): CharacterSet {
+  const start = cursor.at;
+  cursor.skip(1);
+  const isNegated = cursor.take("^");
+  const sets: CharacterSet[] = [];
+  // A leading `]` is a literal.
+  for (let isFirst = true; isFirst || cursor.peek() !== "]"; isFirst = false) {
+    if (cursor.isDone()) throw new PatternError(`missing closing ]: \`${cursor.from(start)}\``);
+    sets.push(readPosixClass(cursor) ?? readEscapedClass(cursor) ?? readRange(cursor, start));
+  }
+  cursor.skip(1);
+  const all = ignoreCase ? folded(union(sets)) : union(sets);
+  return isNegated ? negated(all) : all;
+}
+
+function readPosixClass(cursor: Cursor): CharacterSet | undefined {
+  if (cursor.peek() !== "[" || cursor.peek(1) !== ":") return undefined;
+  const end = cursor.find(":]");
+  if (end === undefined) return undefined;
+  const whole = cursor.takeTo(end + 2);
+  const isNegated = whole[2] === "^";
+  const set = posixClasses.get(whole.slice(isNegated ? 3 : 2, -2));
+  if (set === undefined) throw wrongRange(whole);
+  return isNegated ? negated(set) : set;
+}
+
+function readRange(cursor: Cursor, bracket: number): CharacterSet {
+  const start = cursor.at;
+  const first = readClassCharacter(cursor, bracket);
+  if (cursor.peek() !== "-" || cursor.peek(1) === "]" || cursor.peek(1) === "") {
+    return single(first);
+  }
+  cursor.skip(1);
+  const last = readClassCharacter(cursor, bracket);
+  if (last < first) throw wrongRange(cursor.from(start));
+  return range(first, last);
+}
+
+function readClassCharacter(cursor: Cursor, bracket: number): number {
+  if (cursor.isDone()) throw new PatternError(`missing closing ]: \`${cursor.from(bracket)}\``);
+  return cursor.peek() === "\\" ? readEscapedCharacter(cursor) : cursor.next().codePointAt(0)!;
+}
+
+function wrongRange(text: string): PatternError {
+  return new PatternError(`invalid character class range: \`${text}\``);
+}
+
+// A position in a pattern's text, in code points.
+
+class Cursor {
+  readonly #characters: readonly string[];
+  at = 0;
+
+  constructor(text: string) {
+    this.#characters = Array.from(text);
+  }
+
+  isDone(): boolean {
+    return this.at >= this.#characters.length;
+  }
+
+  /** Returns the character `ahead` positions from here, or "" past the end. */
+  peek(ahead = 0): string {
+    return this.#characters[this.at + ahead] ?? "";
+  }
+
+  next(): string {
+    return this.#characters[this.at++] ?? "";
+  }
+
+  skip(count: number): void {
+    this.at += count;
+  }
+
+  /** Consumes the character if it comes next. */
+  take(character: string): boolean {
+    const isNext = this.peek() === character;
+    if (isNext) this.at++;
+    return isNext;
+  }
+
+  /**
+   * Consumes through the next `end` and returns the text before it. Undefined if `end` is missing.
+   */
+  until(end: string): string | undefined {
+    const index = this.find(end);
+    if (index === undefined) return undefined;
+    const text = this.takeTo(index);
+    this.at += Array.from(end).length;
+    return text;
+  }
+
+  /** Returns the index of the next occurrence of `text`. */
+  find(text: string): number | undefined {
+    const wanted = Array.from(text);
+    for (let i = this.at; i + wanted.length <= this.#characters.length; i++) {
+      if (wanted.every((character, offset) => this.#characters[i + offset] === character)) return i;
+    }
+    return undefined;
+  }
+
+  takeTo(end: number): string {
+    const text = this.#characters.slice(this.at, end).join("");
+    this.at = end;
+    return text;
+  }
+
+  /** Returns the text consumed since `start`. */
+  from(start: number): string {
+    return this.#characters.slice(start, this.at).join("");
+  }
+
+  rest(): string {
+    return this.#characters.slice(this.at).join("");
   }
 }

@@ -5,12 +5,7 @@ import { readFileSync } from "node:fs";
 import { isIP } from "node:net";
 import { networkInterfaces } from "node:os";
 import { bootstrapAddress } from "../../../protocol/src/base/bootstrap-address.ts";
-import {
-  EVERY_ADDRESS,
-  EVERY_IPV4,
-  listenAddresses,
-  overlaps,
-} from "../../net/listen-addresses.ts";
+import { EVERY_ADDRESS, EVERY_IPV4, listenAddresses, overlaps } from "../../net/addresses.ts";
 
 /** TCP sockets of this network namespace. */
 const TABLES = ["/proc/net/tcp", "/proc/net/tcp6"];

@@ -8,8 +8,8 @@ import { brokerKeys } from "../../config/keys.ts";
 import { brokerDefinitionOf, classifyBrokerKey } from "../../config/known-keys.ts";
 import { brokerSources, brokerText } from "../../config/sources.ts";
 import { visible } from "../../config/value-slips.ts";
-import { machineName } from "../../net/machine-name.ts";
-import { listenerDoubts, nodeTlsOf } from "../../start/start-node.ts";
+import { machineName } from "../../net/addresses.ts";
+import { listenerWarnings, nodeTlsOf } from "../../start/start-node.ts";
 import type { StartArguments } from "../arguments.ts";
 import { defaultWorkers } from "../begin.ts";
 import type { EffectiveSetting } from "../settings/resolve.ts";
@@ -98,7 +98,7 @@ function threadsOf({ workers }: StartArguments): string {
 async function tlsProblems(settings: BrokerSettings): Promise<readonly string[]> {
   try {
     await nodeTlsOf(settings);
-    await listenerDoubts(settings);
+    await listenerWarnings(settings);
     return [];
   } catch (error) {
     if (error instanceof StartRefused) return [error.message];

@@ -2,7 +2,7 @@
 
 import { isStartRefused } from "../../base/start-refused.ts";
 import { nearestName } from "../../../protocol/src/base/nearest-name.ts";
-import { startIsOver } from "../../runtime/threads/compile-cache.ts";
+import { startupFinished } from "../../runtime/threads/compile-cache.ts";
 import type { Noun } from "../nouns.ts";
 import { nouns, others, singles, withVerbJoined } from "../nouns.ts";
 import { wantsHelp } from "../options.ts";
@@ -105,7 +105,7 @@ async function run(
   } finally {
     for (const closable of closables.toReversed()) closable.close();
     // Save the code that V8 has compiled, so the next command starts faster.
-    startIsOver.publish(undefined);
+    startupFinished.publish(undefined);
   }
 }
 

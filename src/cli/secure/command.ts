@@ -13,7 +13,7 @@ import { base64Of } from "../../../protocol/src/base/base64.ts";
 import { nodeUri } from "../../../protocol/src/base/node-certificate.ts";
 import { StartRefused } from "../../base/start-refused.ts";
 import type { InitialUser } from "../../config/login-config.ts";
-import { machineName } from "../../net/machine-name.ts";
+import { machineName } from "../../net/addresses.ts";
 import { credentialOf, saltedPassword } from "../../../protocol/src/sasl/scram-keys.ts";
 import { wantsHelp } from "../options.ts";
 import { parseSecureArguments, secureUsage } from "./arguments.ts";

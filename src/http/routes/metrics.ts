@@ -28,13 +28,13 @@ const FORGOTTEN_AFTER_MS = 5 * 60_000;
 
 class Readings {
   readonly #memory: Memory;
-  readonly #giveMemoryBack: () => void;
+  readonly #shrinkHeap: () => void;
   readonly #lines = new PartitionLines();
   #latest: { readonly facts: Promise<Facts | Fault>; endedMs: number } | undefined;
   #forgetting: ReturnType<typeof setTimeout> | undefined;
 
-  constructor(topicsMax: number, giveMemoryBack: () => void) {
-    this.#giveMemoryBack = giveMemoryBack;
+  constructor(topicsMax: number, shrinkHeap: () => void) {
+    this.#shrinkHeap = shrinkHeap;
     this.#memory = new Memory(topicsMax);
   }
 
@@ -52,7 +52,7 @@ class Readings {
     this.#forgetting = setTimeout(() => {
       this.#latest = undefined;
       this.#lines.forget();
-      this.#giveMemoryBack();
+      this.#shrinkHeap();
     }, FORGOTTEN_AFTER_MS);
     return writeMetrics(metrics, facts, this.#lines, format);
   }
@@ -71,12 +71,12 @@ class Readings {
   }
 }
 
-/** Calls `giveMemoryBack` after releasing the caches. */
+/** Calls `shrinkHeap` after releasing the caches. */
 export function routesOfMetrics(
   { metricsTopicsMax }: HttpSettings,
-  giveMemoryBack: () => void,
+  shrinkHeap: () => void,
 ): readonly Route[] {
-  const readings = new Readings(metricsTopicsMax, giveMemoryBack);
+  const readings = new Readings(metricsTopicsMax, shrinkHeap);
   const gzip = new Gzip();
   const route: Route = {
     method: "GET",

@@ -5,7 +5,7 @@ import { numbersOf } from "../../actors/meter/rows.ts";
 import { Histogram } from "../../base/histogram.ts";
 import { gofkaVersion } from "../../../protocol/src/base/version.ts";
 import type { RuntimeReport } from "../../node/node-report.ts";
-import type { ThreadVitals } from "../../runtime/vitals.ts";
+import type { ThreadVitals } from "../../runtime/ports.ts";
 import type { Facts } from "../facts.ts";
 import type { Metric, Put } from "../metric.ts";
 import { counter, gauge, histogram, labels } from "../metric.ts";

@@ -4,7 +4,7 @@
 import type { RaftReading } from "../../actors/raft-node/messages.ts";
 import { Histogram } from "../../base/histogram.ts";
 import { numbersOf } from "../../actors/meter/rows.ts";
-import type { LaneStats } from "../../runtime/vitals.ts";
+import type { LaneStats } from "../../runtime/ports.ts";
 import type { Facts } from "../facts.ts";
 import type { Metric } from "../metric.ts";
 import { counter, gauge, labels, untyped } from "../metric.ts";

@@ -13,7 +13,7 @@ const FOLDER = "gofka: folder of compiled code";
 /**
  * Published when a thread has finished starting, and so has compiled what the next startup needs.
  */
-export const startIsOver = channel("gofka: start is over");
+export const startupFinished = channel("gofka: start is over");
 
 /** Returns undefined if there's no cache. Deno lacks this function. */
 export function compileCacheFolder(): string | undefined {
@@ -21,13 +21,13 @@ export function compileCacheFolder(): string | undefined {
 }
 
 /** Applies to threads started after this call. */
-export function passCompileCacheOn(): void {
+export function shareCompileCache(): void {
   const made = compileCacheFolder();
   // Node returns a subdirectory of the directory that it was given.
   if (made !== undefined) setEnvironmentData(FOLDER, dirname(made));
 }
 
-export function takeCompileCacheOver(): void {
+export function inheritCompileCache(): void {
   const folder = getEnvironmentData(FOLDER);
   if (typeof folder === "string") module.enableCompileCache(folder);
 }

@@ -52,7 +52,7 @@ export function createInlineThreads(options: InlineThreadsOptions): Threads {
       });
       const links = new PortLinks(
         workerIndex,
-        { workerCount: options.workerCount, asideIndex: 0 },
+        { workerCount: options.workerCount, metadataWorkerIndex: 0 },
         linked,
       );
       const worker = new InlineWorker(links, {

@@ -43,7 +43,7 @@ export class JobPool implements Jobs {
       setImmediate(() => done(failure("mailboxFull", `${WAITING_MAX} jobs are already waiting`)));
       return;
     }
-    void this.runAndTell(job, done);
+    void this.runAndReply(job, done);
   }
 
   /** Runs the jobs that a worker thread sends through this port. */
@@ -68,7 +68,7 @@ export class JobPool implements Jobs {
     done();
   }
 
-  private async runAndTell(
+  private async runAndReply(
     job: OwnJob,
     done: (outcome: Outcome<Uint8Array>) => void,
   ): Promise<void> {

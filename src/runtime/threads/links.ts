@@ -11,20 +11,20 @@ import type { Envelope, LinkEvents, Links } from "../ports.ts";
 
 type PostedEnvelope = readonly [head: Uint8Array, ...blobs: Uint8Array[]];
 
-type WorkerNumbers = Pick<Links, "workerCount" | "asideIndex">;
+type WorkerNumbers = Pick<Links, "workerCount" | "metadataWorkerIndex">;
 export type LinkPort = readonly [workerIndex: number, port: MessagePort];
 
 export class PortLinks implements Links {
   readonly workerIndex: number;
   readonly workerCount: number;
-  readonly asideIndex: number;
+  readonly metadataWorkerIndex: number;
   private readonly ports: (MessagePort | undefined)[] = [];
   private events: LinkEvents | undefined;
 
   constructor(workerIndex: number, workers: WorkerNumbers, linked: readonly LinkPort[]) {
     this.workerIndex = workerIndex;
     this.workerCount = workers.workerCount;
-    this.asideIndex = workers.asideIndex;
+    this.metadataWorkerIndex = workers.metadataWorkerIndex;
     for (const [other, port] of linked) this.ports[other] = port;
   }
 
@@ -49,7 +49,7 @@ export class PortLinks implements Links {
    * can overtake the previous incarnation's last messages. Those are drained first.
    */
   connect(workerIndex: number, port: MessagePort): void {
-    this.hearOut(workerIndex);
+    this.drainPort(workerIndex);
     this.disconnect(workerIndex);
     this.ports[workerIndex] = port;
     if (this.events === undefined) return;
@@ -72,7 +72,7 @@ export class PortLinks implements Links {
     });
   }
 
-  private hearOut(workerIndex: number): void {
+  private drainPort(workerIndex: number): void {
     const port = this.ports[workerIndex];
     if (port === undefined || this.events === undefined) return;
     for (;;) {

@@ -13,13 +13,13 @@ import { setFlagsFromString } from "node:v8";
 import { runInNewContext } from "node:vm";
 import { getEnvironmentData, setEnvironmentData } from "node:worker_threads";
 import { clearInterval, setInterval, setTimeout } from "../../../protocol/src/base/timers.ts";
-import { startIsOver } from "./compile-cache.ts";
+import { startupFinished } from "./compile-cache.ts";
 
-const LOOK_EVERY_MS = 500;
+const CHECK_EVERY_MS = 500;
 /** A thread that was busy for less than this between two checks is idle. */
 const REST_MS = 5;
 /** A thread that isn't idle after this many checks is serving clients. */
-const LOOKS_MAX = 20;
+const CHECKS_MAX = 20;
 
 /** Key of the environment data that new threads inherit. */
 const IS_ALLOWED = "gofka: memory may be given back";
@@ -27,7 +27,7 @@ const IS_ALLOWED = "gofka: memory may be given back";
 type Collect = (how: object) => void;
 
 /** Enables shrinking for this thread and later ones. Only for a process that the node owns. */
-export function allowGivingMemoryBack(): void {
+export function allowHeapShrinking(): void {
   setEnvironmentData(IS_ALLOWED, true);
 }
 
@@ -35,28 +35,28 @@ export function allowGivingMemoryBack(): void {
  * Shrinks the heap once, if that's allowed and the thread goes idle soon. Doesn't keep the process
  * alive. The code cache is saved first, because shrinking changes V8's flags and drops unused code.
  */
-export function giveMemoryBackAfterStart(): void {
-  setTimeout(() => startIsOver.publish(undefined), LOOK_EVERY_MS).unref();
+export function shrinkHeapAfterStart(): void {
+  setTimeout(() => startupFinished.publish(undefined), CHECK_EVERY_MS).unref();
   if (getEnvironmentData(IS_ALLOWED) !== true) return;
   module.flushCompileCache?.();
-  let looks = 0;
+  let checks = 0;
   let before = performance.eventLoopUtilization();
   const timer = setInterval(() => {
     const now = performance.eventLoopUtilization();
     const busyMs = performance.eventLoopUtilization(now, before).active;
     before = now;
-    looks += 1;
+    checks += 1;
     // Skip the first check, so that other threads can save their code caches too.
-    if (looks === 1) return;
-    const isAtRest = busyMs < REST_MS;
-    if (isAtRest || looks === LOOKS_MAX) clearInterval(timer);
-    if (isAtRest) collectAndShrink();
-  }, LOOK_EVERY_MS);
+    if (checks === 1) return;
+    const isIdle = busyMs < REST_MS;
+    if (isIdle || checks === CHECKS_MAX) clearInterval(timer);
+    if (isIdle) collectAndShrink();
+  }, CHECK_EVERY_MS);
   timer.unref();
 }
 
 /** Shrinks the heap now, if that's allowed. Call it only on an idle thread. */
-export function giveMemoryBack(): void {
+export function shrinkHeap(): void {
   if (getEnvironmentData(IS_ALLOWED) === true) collectAndShrink();
 }
 

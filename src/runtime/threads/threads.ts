@@ -34,7 +34,7 @@ export type ThreadsOptions = {
   readonly workerModule: URL;
   readonly workerCount: number;
   /** Whether to add a separate metadata worker after the others. */
-  readonly hasAside?: boolean;
+  readonly hasMetadataWorker?: boolean;
   /** Threads that were started early. Used if the count matches, and otherwise ended. */
   readonly ahead?: WorkerPool | undefined;
   readonly log: LogOptions;
@@ -47,17 +47,17 @@ export type ThreadsOptions = {
 /** Extra time after `drainMs` before a worker's thread is terminated. */
 const STOP_GRACE_MS = 5_000;
 /** Time to wait for a dead thread's final message. */
-const LAST_WORDS_MS = 500;
+const FINAL_NOTICE_MS = 500;
 
 type StartEvents = { ready(): void } & WorkerEvents;
 
 export function createThreads(options: ThreadsOptions): Threads {
-  const { workerCount, hasAside = false, ahead, jobs } = options;
-  const threadCount = workerCount + (hasAside ? 1 : 0);
+  const { workerCount, hasMetadataWorker = false, ahead, jobs } = options;
+  const threadCount = workerCount + (hasMetadataWorker ? 1 : 0);
   const fits = ahead?.threadCount === threadCount;
   if (!fits) void ahead?.end();
   const workerPool = fits ? ahead : beginWorkerPool(threadCount);
-  const workers = new Map<number, WorkerOfThread>();
+  const workers = new Map<number, ThreadWorker>();
 
   return {
     start(workerIndex, settings, events) {
@@ -73,7 +73,7 @@ export function createThreads(options: ThreadsOptions): Threads {
       const task: WorkerTask = {
         workerIndex,
         workerCount,
-        asideIndex: hasAside ? workerCount : 0,
+        metadataWorkerIndex: hasMetadataWorker ? workerCount : 0,
         workerModule: options.workerModule.href,
         settings,
         log: options.log,
@@ -81,7 +81,7 @@ export function createThreads(options: ThreadsOptions): Threads {
         jobs: jobChannel?.port2,
         links,
       };
-      const worker = new WorkerOfThread(control.port1, {
+      const worker = new ThreadWorker(control.port1, {
         ...events,
         ready: () => {
           if (options.isBackground) {
@@ -108,7 +108,7 @@ async function closePool(pool: WorkerPool, done: () => void): Promise<void> {
   done();
 }
 
-class WorkerOfThread implements WorkerThread {
+class ThreadWorker implements WorkerThread {
   private readonly port: MessagePort;
   // Kept for the worker's lifetime, because a call hangs if its proxy is garbage collected.
   private readonly control: comlink.Remote<WorkerControl>;
@@ -136,9 +136,9 @@ class WorkerOfThread implements WorkerThread {
   }
 
   private async watch(running: Promise<WorkerEnd>): Promise<void> {
-    let lastWords: WorkerEnd | undefined;
+    let finalNotice: WorkerEnd | undefined;
     this.port.on("message", (notice: WorkerNotice | { id: unknown }) => {
-      if ("died" in notice) lastWords = notice.died;
+      if ("died" in notice) finalNotice = notice.died;
       if ("stopNode" in notice && !this.over) this.events.stopNode(notice.stopNode);
     });
     const closed = new Promise<void>((resolve) => this.port.once("close", resolve));
@@ -146,8 +146,8 @@ class WorkerOfThread implements WorkerThread {
       this.finish(await running);
     } catch (error) {
       // The thread is gone. Its final message, if any, arrives before its port closes.
-      await Promise.race([closed, delay(LAST_WORDS_MS)]);
-      this.finish(lastWords ?? { kind: "crashed", detail: String(error) });
+      await Promise.race([closed, delay(FINAL_NOTICE_MS)]);
+      this.finish(finalNotice ?? { kind: "crashed", detail: String(error) });
     }
   }
 

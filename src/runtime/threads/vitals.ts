@@ -6,16 +6,16 @@
 import { monitorEventLoopDelay, performance } from "node:perf_hooks";
 import { getHeapStatistics } from "node:v8";
 import { monotonicMs } from "../../../protocol/src/base/timers.ts";
-import type { ThreadVitals } from "../vitals.ts";
+import type { ThreadVitals } from "../ports.ts";
 
 const RESOLUTION_MS = 10;
 /** Reset the histogram this often, so that it reflects recent delays. */
-const ANEW_AFTER_MS = 60_000;
+const RESET_AFTER_MS = 60_000;
 const NS_PER_MS = 1e6;
 
 /** Per thread, since each thread has its own copy of this module. */
 let delays: ReturnType<typeof monitorEventLoopDelay> | undefined;
-let begunMs = 0;
+let startedMs = 0;
 
 export function threadVitals(): ThreadVitals {
   const { idle, active } = performance.eventLoopUtilization();
@@ -27,16 +27,16 @@ function delaysSoFar(): ThreadVitals["delayMs"] {
   if (delays === undefined) {
     delays = monitorEventLoopDelay({ resolution: RESOLUTION_MS });
     delays.enable();
-    begunMs = monotonicMs();
+    startedMs = monotonicMs();
   }
   const found = {
     median: lateness(delays.percentile(50)),
     p99: lateness(delays.percentile(99)),
     max: lateness(delays.max),
   };
-  if (monotonicMs() - begunMs > ANEW_AFTER_MS) {
+  if (monotonicMs() - startedMs > RESET_AFTER_MS) {
     delays.reset();
-    begunMs = monotonicMs();
+    startedMs = monotonicMs();
   }
   return found;
 }

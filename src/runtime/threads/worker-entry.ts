@@ -15,7 +15,7 @@ import { AssertionFailed } from "../../../protocol/src/base/assert.ts";
 import type { Outcome } from "../../../protocol/src/base/outcome.ts";
 import type { WorkerEnd, WorkerStats, Logger, RunningWorker } from "../ports.ts";
 import { realClock } from "../../../protocol/src/adapters/clock.ts";
-import { takeCompileCacheOver } from "./compile-cache.ts";
+import { inheritCompileCache } from "./compile-cache.ts";
 import { controlEndpoint } from "../../../protocol/src/adapters/control-endpoint.ts";
 import type { WorkerModule } from "./worker-module.ts";
 import { noJobs, PortJobs } from "./jobs.ts";
@@ -23,7 +23,7 @@ import type { LinkPort } from "./links.ts";
 import { PortLinks } from "./links.ts";
 import { createLog } from "./log.ts";
 import type { LogOptions } from "./log.ts";
-import { giveMemoryBackAfterStart } from "./memory-after-start.ts";
+import { shrinkHeapAfterStart } from "./memory-after-start.ts";
 import { realRandom } from "../../../protocol/src/adapters/random.ts";
 import { threadVitals } from "./vitals.ts";
 
@@ -31,7 +31,7 @@ import { threadVitals } from "./vitals.ts";
 export type WorkerTask = {
   readonly workerIndex: number;
   readonly workerCount: number;
-  readonly asideIndex: number;
+  readonly metadataWorkerIndex: number;
   readonly workerModule: string;
   readonly settings: unknown;
   readonly log: LogOptions;
@@ -60,7 +60,7 @@ export type WorkerNotice = { readonly died: WorkerEnd } | { readonly stopNode: s
 const load = createRequire(import.meta.url);
 
 export default async function runWorker(task: WorkerTask): Promise<WorkerEnd> {
-  takeCompileCacheOver();
+  inheritCompileCache();
   const started = Promise.withResolvers<RunningWorker>();
   const stopped = Promise.withResolvers<WorkerEnd>();
   const notify = (notice: WorkerNotice): void => task.control.postMessage(notice);
@@ -94,7 +94,7 @@ export default async function runWorker(task: WorkerTask): Promise<WorkerEnd> {
   comlink.expose(control, controlEndpoint(task.control));
 
   const log = await createLog(task.log, { worker: task.workerIndex });
-  catchWhatEscapes(log, end);
+  catchUncaught(log, end);
   try {
     const { createWorker } = load(fileURLToPath(task.workerModule)) as WorkerModule;
     const jobs = task.jobs === undefined ? noJobs : new PortJobs(task.jobs);
@@ -112,7 +112,7 @@ export default async function runWorker(task: WorkerTask): Promise<WorkerEnd> {
     });
     worker.start();
     started.resolve(worker);
-    giveMemoryBackAfterStart();
+    shrinkHeapAfterStart();
   } catch (error) {
     started.reject(error);
     log.write("fatal", "worker thread could not be started", { error: String(error) });
@@ -124,7 +124,7 @@ export default async function runWorker(task: WorkerTask): Promise<WorkerEnd> {
 }
 
 /** Handles exceptions outside any actor's turn, for example in an adapter's callback. */
-function catchWhatEscapes(log: Logger, end: (how: WorkerEnd) => void): void {
+function catchUncaught(log: Logger, end: (how: WorkerEnd) => void): void {
   process.on("uncaughtException", (error) => {
     log.write("fatal", "unexpected exception in a worker thread", {
       error: error.stack ?? String(error),

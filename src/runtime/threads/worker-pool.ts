@@ -4,7 +4,7 @@
 // Runs on: main thread.
 
 import { Piscina } from "piscina";
-import { passCompileCacheOn } from "./compile-cache.ts";
+import { shareCompileCache } from "./compile-cache.ts";
 import { siblingUrl } from "../../../protocol/src/adapters/sibling-url.ts";
 
 export type WorkerPool = {
@@ -32,7 +32,7 @@ function unrefTask(thread: PoolThread): void {
 }
 
 export function beginWorkerPool(threadCount: number): WorkerPool {
-  passCompileCacheOn();
+  shareCompileCache();
   const pool = new Piscina({
     filename: siblingUrl(import.meta.url, "worker-entry"),
     minThreads: threadCount,

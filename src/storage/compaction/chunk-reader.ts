@@ -51,7 +51,7 @@ const PAUSE_MS_MIN = 5;
 export class ChunkReader {
   private readonly limits: ChunkLimits;
   private readonly keys: readonly [HashKey, HashKey];
-  private readonly mayGoOn: () => boolean;
+  private readonly shouldContinue: () => boolean;
   /** Key digests of the current chunk. */
   private readonly digests = new DigestWriter();
   /** Whether the last chunk was compressed, in which case the next one probably is too. */
@@ -60,10 +60,14 @@ export class ChunkReader {
   /** Throttle time not yet slept. */
   private owedMs = 0;
 
-  constructor(limits: ChunkLimits, keys: readonly [HashKey, HashKey], mayGoOn: () => boolean) {
+  constructor(
+    limits: ChunkLimits,
+    keys: readonly [HashKey, HashKey],
+    shouldContinue: () => boolean,
+  ) {
     this.limits = limits;
     this.keys = keys;
-    this.mayGoOn = mayGoOn;
+    this.shouldContinue = shouldContinue;
   }
 
   /** Reads as many whole batches from `position` as fit in a chunk, and at least one. */
@@ -137,7 +141,7 @@ export class ChunkReader {
   }
 
   throwIfStopped(): void {
-    if (!this.mayGoOn()) throw new FaultRaised(failure("stopped", "compaction was stopped"));
+    if (!this.shouldContinue()) throw new FaultRaised(failure("stopped", "compaction was stopped"));
   }
 
   private *pace(bytes: number): Routine<void> {

@@ -54,7 +54,7 @@ export type CompactionOptions = ChunkLimits & {
   /** Fresh random keys for hashing record keys. */
   readonly hashKeys: readonly [HashKey, HashKey];
   /** Checked between steps. Return false to stop. */
-  readonly mayGoOn: () => boolean;
+  readonly shouldContinue: () => boolean;
 };
 
 export type CompactionReport = {
@@ -89,7 +89,7 @@ export class Compaction {
   constructor(state: LogState, options: CompactionOptions) {
     this.state = state;
     this.options = options;
-    this.reader = new ChunkReader(options, options.hashKeys, options.mayGoOn);
+    this.reader = new ChunkReader(options, options.hashKeys, options.shouldContinue);
     const { firstDirtyOffset, endOffset, mapBytes } = options;
     this.map = new KeyMap(mapBytes, options.mapLoadFactor, endOffset - firstDirtyOffset);
     const bitsBytesMax = Math.floor(mapBytes / MAP_TO_BITS);

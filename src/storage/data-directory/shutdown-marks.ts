@@ -15,7 +15,7 @@ export const CLEAN_SHUTDOWN_FILE = ".kafka_cleanshutdown";
 const CLEAN_SHUTDOWN_BYTES_MAX = 4096;
 
 /** The file has no broker epoch: it was written by Kafka before 3.7, or by an early Gofka. */
-export const UNTOLD_EPOCH = -1;
+export const UNKNOWN_EPOCH = -1;
 /** The logs were closed cleanly but may have lost writes in an earlier run. Never a real epoch. */
 export const DOUBTFUL_EPOCH = -2;
 
@@ -33,7 +33,7 @@ export function encodeCleanShutdown({ brokerEpoch }: CleanShutdown): Uint8Array 
 
 export function decodeCleanShutdown(bytes: Uint8Array): Outcome<CleanShutdown> {
   // Kafka before 3.7 leaves the file empty.
-  if (bytes.length === 0) return success({ brokerEpoch: UNTOLD_EPOCH });
+  if (bytes.length === 0) return success({ brokerEpoch: UNKNOWN_EPOCH });
   let value: unknown;
   try {
     value = JSON.parse(new TextDecoder().decode(bytes));
@@ -43,9 +43,9 @@ export function decodeCleanShutdown(bytes: Uint8Array): Outcome<CleanShutdown> {
   if (typeof value !== "object" || value === null || !("version" in value)) {
     return failure("corrupt", "the clean shutdown file has no version");
   }
-  const brokerEpoch = "brokerEpoch" in value ? value.brokerEpoch : UNTOLD_EPOCH;
+  const brokerEpoch = "brokerEpoch" in value ? value.brokerEpoch : UNKNOWN_EPOCH;
   return success({
-    brokerEpoch: Number.isSafeInteger(brokerEpoch) ? Number(brokerEpoch) : UNTOLD_EPOCH,
+    brokerEpoch: Number.isSafeInteger(brokerEpoch) ? Number(brokerEpoch) : UNKNOWN_EPOCH,
   });
 }
 

@@ -91,7 +91,7 @@ export class ProducerStates {
       state.epoch = info.producerEpoch;
       state.batches.length = 0;
     }
-    state.heardOfMs = nowMs;
+    state.seenAtMs = nowMs;
     state.lastTimestamp = info.maxTimestamp;
     if (marker !== undefined) return this.endTransaction(state, info, marker);
     if (!info.isControl) this.remember(state, info, nowMs);
@@ -252,7 +252,7 @@ export class ProducerStates {
         coordinatorEpoch: entry.coordinatorEpoch,
         lastTimestamp: entry.timestamp,
         transaction: undefined,
-        heardOfMs: nowMs,
+        seenAtMs: nowMs,
         batches: entry.lastOffset < 0 ? [] : [lastBatchOf(entry)],
       });
     }
@@ -278,7 +278,7 @@ export class ProducerStates {
       coordinatorEpoch: -1,
       lastTimestamp: -1,
       transaction: undefined,
-      heardOfMs: nowMs,
+      seenAtMs: nowMs,
       batches: [],
     };
     this.byId.set(info.producerId, state);
@@ -310,7 +310,7 @@ export class ProducerStates {
   }
 
   private isExpired(state: ProducerState, nowMs: number): boolean {
-    return state.transaction === undefined && nowMs - state.heardOfMs >= this.expirationMs;
+    return state.transaction === undefined && nowMs - state.seenAtMs >= this.expirationMs;
   }
 }
 
@@ -415,7 +415,7 @@ type ProducerState = {
   /**
    * Wall-clock time of the last activity. Record timestamps can be arbitrary, so expiry uses this.
    */
-  heardOfMs: number;
+  seenAtMs: number;
   /** Oldest first, at most `BATCHES_REMEMBERED`. */
   readonly batches: RememberedBatch[];
 };

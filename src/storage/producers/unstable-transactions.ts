@@ -9,7 +9,7 @@ export class UnstableTransaction implements Linked<UnstableTransaction> {
   readonly producerId: number;
   readonly firstOffset: number;
   /** Wall-clock time when this process first saw the transaction. */
-  readonly heardOfMs: number;
+  readonly seenAtMs: number;
   /** Offset of the marker, or `Infinity` while the transaction is open. */
   lastOffset = Infinity;
 
@@ -17,10 +17,10 @@ export class UnstableTransaction implements Linked<UnstableTransaction> {
   after: UnstableTransaction | undefined;
   isLinked = false;
 
-  constructor(producerId: number, firstOffset: number, heardOfMs: number) {
+  constructor(producerId: number, firstOffset: number, seenAtMs: number) {
     this.producerId = producerId;
     this.firstOffset = firstOffset;
-    this.heardOfMs = heardOfMs;
+    this.seenAtMs = seenAtMs;
   }
 }
 

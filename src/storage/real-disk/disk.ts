@@ -18,9 +18,9 @@ import { DiskLanes } from "./lanes.ts";
 import type { When } from "./name-changes.ts";
 import { NameChanges } from "./name-changes.ts";
 import { OpenFiles } from "./open-files.ts";
-import type { Reserve } from "./room.ts";
+import type { Reserve } from "./space.ts";
 import { spaceAt } from "./space.ts";
-import { ON_THE_SPOT_BYTES_MAX, WriteRate, Writes } from "./writes.ts";
+import { INLINE_BYTES_MAX, WriteRate, Writes } from "./writes.ts";
 
 export type RealDisk = Disk & {
   /** Closes all descriptors. No operation may be in flight. */
@@ -36,7 +36,7 @@ type Done = (outcome: Outcome<unknown>) => void;
 export type RealDiskOptions = {
   readonly openFilesMax?: number;
   /** Larger writes go to the thread pool. With Infinity, all writes run inline. */
-  readonly onTheSpotBytesMax?: number;
+  readonly inlineBytesMax?: number;
   /**
    * Avoid blocking on the disk where that's cheap, so that other nodes can take over if it hangs.
    */
@@ -51,7 +51,7 @@ export type RealDiskOptions = {
 
 export function realDisk({
   openFilesMax = OPEN_FILES_MAX,
-  onTheSpotBytesMax = ON_THE_SPOT_BYTES_MAX,
+  inlineBytesMax = INLINE_BYTES_MAX,
   avoidsWaiting = false,
   roots = [],
   poolThreadsMax = Infinity,
@@ -64,10 +64,10 @@ export function realDisk({
   const order = new PathOrder();
   const writes = new Writes(
     { files, lanes, order },
-    onTheSpotBytesMax,
+    inlineBytesMax,
     avoidsWaiting ? new WriteRate() : undefined,
   );
-  const inThePool = avoidsWaiting ? "always" : whenNamesGoToThePool(onTheSpotBytesMax);
+  const inThePool = avoidsWaiting ? "always" : whenNamesGoToThePool(inlineBytesMax);
   const names = new NameChanges({ files, lanes, order }, inThePool);
   const parts = { files, lanes, order, writes, names, directories, buffers };
   return {
@@ -77,9 +77,9 @@ export function realDisk({
   };
 }
 
-function whenNamesGoToThePool(onTheSpotBytesMax: number): When {
-  if (onTheSpotBytesMax === Infinity) return "never";
-  return onTheSpotBytesMax < 0 ? "always" : "when busy";
+function whenNamesGoToThePool(inlineBytesMax: number): When {
+  if (inlineBytesMax === Infinity) return "never";
+  return inlineBytesMax < 0 ? "always" : "when busy";
 }
 
 type Parts = {
@@ -94,11 +94,11 @@ type Parts = {
 
 function submit(parts: Parts, request: DiskRequest, done: Done): Outcome<unknown> | undefined {
   if (parts.order.isIdle) return start(parts, request, done);
-  const whenItIsItsTurn = (): void => {
+  const startLater = (): void => {
     const outcome = start(parts, request, done);
     if (outcome !== undefined) done(outcome);
   };
-  if (parts.order.delay(request, whenItIsItsTurn)) return undefined;
+  if (parts.order.delay(request, startLater)) return undefined;
   return start(parts, request, done);
 }
 
@@ -190,7 +190,7 @@ function list(path: string): DirectoryEntry[] {
 function datasync({ files, lanes }: Parts, path: string, done: Done): undefined {
   const lane = lanes.of(path);
   const file = files.forReading(path);
-  const ended = lane.pace.begin();
+  const ended = lane.latency.begin();
   file.inFlight += 1;
   lane.wait((left) => {
     // The sync doesn't cover later writes, which mark the file dirty again.

@@ -15,6 +15,6 @@ export function diskFault(error: unknown, path: string): Fault {
 /** A failed sync is reported only once, so even a transient error becomes EIO and isn't retried. */
 export function syncFault(error: unknown, path: string): Fault {
   const { fault, detail } = diskFault(error, path);
-  const sounds = fault === "ENOSPC" || fault === "EMFILE" || fault === "EAGAIN";
-  return failure(sounds ? "EIO" : fault, detail);
+  const looksTransient = fault === "ENOSPC" || fault === "EMFILE" || fault === "EAGAIN";
+  return failure(looksTransient ? "EIO" : fault, detail);
 }

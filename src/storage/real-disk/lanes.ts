@@ -2,12 +2,10 @@
 // and gets a limited share of the thread pool. If one disk hangs, its operations queue here and the
 // other disks keep working.
 
-import { innermostFirst, rootOf } from "../../base/roots.ts";
 import { monotonicMs } from "../../../protocol/src/base/timers.ts";
-import type { PoolWork } from "./pool-share.ts";
-import { PoolShare } from "./pool-share.ts";
-import type { Reserve } from "./room.ts";
-import { Room } from "./room.ts";
+import { innermostFirst, rootOf } from "../../base/roots.ts";
+import type { Reserve } from "./space.ts";
+import { SpaceGuard } from "./space.ts";
 
 /** On a healthy disk, a sync takes a few milliseconds and a write a few microseconds. */
 const SLOW_MS = 50;
@@ -18,7 +16,7 @@ const WAITS_MAX = 4;
 const NAMES_MAX = 2;
 
 /** Times operations to detect a slow disk. */
-export class Pace {
+export class LatencyMonitor {
   readonly #nowMs: () => number;
   #slowUntilMs = -Infinity;
   /** Start times, oldest first. */
@@ -61,8 +59,8 @@ export class Pace {
 }
 
 export class DiskLane {
-  readonly pace: Pace;
-  readonly room: Room;
+  readonly latency: LatencyMonitor;
+  readonly room: SpaceGuard;
   readonly #share: PoolShare;
   /** Operations that wait for the device get half of the threads, which leaves some for writes. */
   readonly #waits: PoolShare;
@@ -71,11 +69,11 @@ export class DiskLane {
   /** Deleted files are closed one at a time. */
   readonly #frees = new PoolShare(1);
 
-  constructor(threadsMax: number, pace = new Pace(), room = new Room()) {
+  constructor(threadsMax: number, latency = new LatencyMonitor(), room = new SpaceGuard()) {
     this.#share = new PoolShare(threadsMax);
     this.#waits = new PoolShare(threadsMax === Infinity ? WAITS_MAX : Math.ceil(threadsMax / 2));
     this.#names = new PoolShare(threadsMax === Infinity ? NAMES_MAX : Math.ceil(threadsMax / 4));
-    this.pace = pace;
+    this.latency = latency;
     this.room = room;
   }
 
@@ -116,7 +114,8 @@ export class DiskLanes {
 
   /** `threadsMax` applies to each lane. A single root gets a single lane. */
   constructor(roots: readonly string[], threadsMax: number, reserve?: Reserve) {
-    const newLane = (): DiskLane => new DiskLane(threadsMax, new Pace(), new Room(reserve));
+    const newLane = (): DiskLane =>
+      new DiskLane(threadsMax, new LatencyMonitor(), new SpaceGuard(reserve));
     const distinct = innermostFirst(roots);
     this.#roots = distinct.length > 1 ? distinct : [];
     this.#lanes = new Map(this.#roots.map((root) => [root, newLane()]));
@@ -126,5 +125,42 @@ export class DiskLanes {
   of(path: string): DiskLane {
     if (this.#roots.length === 0) return this.#rest;
     return this.#lanes.get(rootOf(this.#roots, path)) ?? this.#rest;
+  }
+}
+
+// `PoolShare` limits one worker's operations in the thread pool, which all workers share. A hung
+// disk blocks one thread per operation, so unlimited data syncs would leave no thread for the
+// metadata log.
+
+/** Must call `ended` when its thread is free again. */
+type PoolWork = (ended: () => void) => void;
+
+class PoolShare {
+  #free: number;
+  #inFlight = 0;
+  readonly #waiting: PoolWork[] = [];
+
+  /** `threadsMax` may be Infinity. */
+  constructor(threadsMax: number) {
+    this.#free = threadsMax;
+  }
+
+  get isBusy(): boolean {
+    return this.#inFlight > 0;
+  }
+
+  /** Starts the work now, or when a thread becomes available. */
+  run(work: PoolWork): void {
+    if (this.#free === 0) return void this.#waiting.push(work);
+    this.#free -= 1;
+    this.#inFlight += 1;
+    work(() => this.#ended());
+  }
+
+  #ended(): void {
+    this.#free += 1;
+    this.#inFlight -= 1;
+    const next = this.#waiting.shift();
+    if (next !== undefined) this.run(next);
   }
 }

@@ -19,7 +19,7 @@ import { pathsOf } from "../../runtime/path-order.ts";
 type Operation = "create" | "truncate" | "rename" | "unlink" | "makeDirectory" | "removeDirectory";
 export type NameChange = Extract<DiskRequest, { operation: Operation }>;
 type Done = (outcome: Outcome<unknown>) => void;
-type Called = (error: Error | null) => void;
+type Callback = (error: Error | null) => void;
 
 /** Space for a new directory, whose first files take a block each. */
 const NEW_PLACE_BYTES = 32 * 1024;
@@ -52,7 +52,7 @@ export class NameChanges {
     const isLater =
       this.#inThePool === "always" || (this.#inThePool === "when busy" && lane.isBusy);
     if (!isLater) {
-      this.#onTheSpot(request);
+      this.#inline(request);
       return success(null);
     }
     const ended = this.#order.begin(paths, "names");
@@ -67,7 +67,7 @@ export class NameChanges {
     return undefined;
   }
 
-  #onTheSpot(request: NameChange): void {
+  #inline(request: NameChange): void {
     switch (request.operation) {
       case "create":
         return this.#files.create(request.args.path);
@@ -96,62 +96,62 @@ export class NameChanges {
     }
   }
 
-  #later(request: NameChange, called: Called): void {
+  #later(request: NameChange, callback: Callback): void {
     const { operation, args } = request;
     switch (operation) {
       case "create":
         return fs.open(args.path, CREATE_FLAGS, 0o644, (error, fd) => {
           if (error === null) this.#files.opened(args.path, fd);
           // Retry inline, which closes another descriptor to make room.
-          if (codeOf(error) === "EMFILE") this.#again(request, called);
-          else called(error);
+          if (codeOf(error) === "EMFILE") this.#again(request, callback);
+          else callback(error);
         });
       case "truncate":
-        return this.#truncateLater(args.path, args.size, called);
+        return this.#truncateLater(args.path, args.size, callback);
       case "rename":
         return fs.rename(args.from, args.to, (error) => {
           if (error === null) this.#files.moved(args.from, args.to);
-          called(error);
+          callback(error);
         });
       case "unlink":
         this.#files.holdLarge(args.path);
         return fs.unlink(args.path, (error) => {
           if (error === null) this.#files.gone(args.path);
-          called(error);
+          callback(error);
         });
       case "makeDirectory":
         // Recursive `mkdir` can hang below some unwritable directories, so it's only the fallback.
         return fs.mkdir(args.path, (error) => {
-          if (error === null) called(null);
-          else this.#again(request, called);
+          if (error === null) callback(null);
+          else this.#again(request, callback);
         });
       case "removeDirectory":
-        return fs.rmdir(args.path, called);
+        return fs.rmdir(args.path, callback);
     }
   }
 
-  #truncateLater(path: string, size: number, called: Called): void {
+  #truncateLater(path: string, size: number, callback: Callback): void {
     let file: OpenFile;
     try {
       file = this.#files.forWriting(path);
     } catch (error) {
-      return void setImmediate(called, error as Error);
+      return void setImmediate(callback, error as Error);
     }
     file.inFlight += 1;
     fs.ftruncate(file.fd, size, (error) => {
       file.isDirty = true;
       this.#files.settled(file);
-      called(error);
+      callback(error);
     });
   }
 
-  #again(request: NameChange, called: Called): void {
+  #again(request: NameChange, callback: Callback): void {
     try {
-      this.#onTheSpot(request);
+      this.#inline(request);
     } catch (error) {
-      return called(error as Error);
+      return callback(error as Error);
     }
-    called(null);
+    callback(null);
   }
 }
 

@@ -20,7 +20,7 @@ export type OpenFile = {
 };
 
 /** Freeing a larger file takes longer than waking a pool thread. */
-const FREED_ON_THE_SPOT_BYTES_MAX = 1024 * 1024;
+const FREED_INLINE_BYTES_MAX = 1024 * 1024;
 
 export const CREATE_FLAGS = fs.constants.O_RDWR | fs.constants.O_CREAT | fs.constants.O_EXCL;
 
@@ -72,7 +72,7 @@ export class OpenFiles {
   holdLarge(path: string): void {
     if (this.byPath.has(path)) return;
     const size = fs.statSync(path, { throwIfNoEntry: false })?.size ?? 0;
-    if (size > FREED_ON_THE_SPOT_BYTES_MAX) this.forReading(path);
+    if (size > FREED_INLINE_BYTES_MAX) this.forReading(path);
   }
 
   /** Call after unlinking. */

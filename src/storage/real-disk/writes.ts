@@ -20,7 +20,7 @@ import type { OpenFile, OpenFiles } from "./open-files.ts";
 import type { PathOrder } from "../../runtime/path-order.ts";
 
 /** Copying more than this takes longer than waking a thread of the pool does. */
-export const ON_THE_SPOT_BYTES_MAX = 128 * 1024;
+export const INLINE_BYTES_MAX = 128 * 1024;
 const WINDOW_MS = 100;
 /** 2,000 per second. */
 const FEW_WRITES_PER_WINDOW = 200;
@@ -62,16 +62,16 @@ export class Writes {
   readonly #files: OpenFiles;
   readonly #lanes: Pick<DiskLanes, "of">;
   readonly #order: PathOrder;
-  readonly #onTheSpotBytesMax: number;
+  readonly #inlineBytesMax: number;
   readonly #rate: WriteRate | undefined;
 
   /** With `rate`, small writes go to the pool while the rate is low. */
-  constructor({ files, lanes, order }: Parts, onTheSpotBytesMax: number, rate?: WriteRate) {
+  constructor({ files, lanes, order }: Parts, inlineBytesMax: number, rate?: WriteRate) {
     this.#rate = rate;
     this.#files = files;
     this.#lanes = lanes;
     this.#order = order;
-    this.#onTheSpotBytesMax = onTheSpotBytesMax;
+    this.#inlineBytesMax = inlineBytesMax;
   }
 
   /** Returns the outcome, or undefined if `done` will be called later. Throws node:fs errors. */
@@ -80,15 +80,15 @@ export class Writes {
     let wanted = 0;
     for (const chunk of chunks) wanted += chunk.length;
     const lane = this.#lanes.of(path);
-    const { pace, room } = lane;
+    const { latency, room } = lane;
     const file = this.#files.forWriting(path);
     room.take("write", path, wanted, position);
     file.isDirty = true;
-    if (!this.#isForThePool(wanted, pace)) {
-      const onTheSpot = (): number => writeOnTheSpot(file, position, chunks, wanted);
-      return success({ bytesWritten: pace.timed(onTheSpot) });
+    if (!this.#isForThePool(wanted, latency)) {
+      const inline = (): number => writeInline(file, position, chunks, wanted);
+      return success({ bytesWritten: latency.timed(inline) });
     }
-    const settle = this.#begin(path, file, pace, done);
+    const settle = this.#begin(path, file, latency, done);
     lane.copy((left) => {
       const settled = (outcome: Outcome<Written>): void => {
         left();
@@ -99,13 +99,18 @@ export class Writes {
     return undefined;
   }
 
-  #isForThePool(bytes: number, pace: DiskLane["pace"]): boolean {
-    if (this.#onTheSpotBytesMax === Infinity) return false;
-    return bytes > this.#onTheSpotBytesMax || pace.isSlow || this.#rate?.isLow() === true;
+  #isForThePool(bytes: number, latency: DiskLane["latency"]): boolean {
+    if (this.#inlineBytesMax === Infinity) return false;
+    return bytes > this.#inlineBytesMax || latency.isSlow || this.#rate?.isLow() === true;
   }
 
-  #begin(path: string, file: OpenFile, pace: DiskLane["pace"], done: Done): Later["settle"] {
-    const ended = pace.begin();
+  #begin(
+    path: string,
+    file: OpenFile,
+    latency: DiskLane["latency"],
+    done: Done,
+  ): PooledWrite["settle"] {
+    const ended = latency.begin();
     const left = this.#order.begin([path], "write");
     file.inFlight += 1;
     return (outcome) => {
@@ -121,7 +126,7 @@ export class Writes {
 }
 
 /** Returns a short count if an error occurs after some bytes were written. */
-function writeOnTheSpot(
+function writeInline(
   { fd }: OpenFile,
   position: number,
   chunks: readonly Uint8Array[],
@@ -151,7 +156,7 @@ function writeOnce(fd: number, chunks: readonly Uint8Array[], position: number):
   return fs.writevSync(fd, chunks, position);
 }
 
-type Later = {
+type PooledWrite = {
   readonly file: OpenFile;
   readonly position: number;
   readonly wanted: number;
@@ -159,7 +164,7 @@ type Later = {
 };
 
 /** Writes in the thread pool, continuing after short writes. */
-function writeLater(later: Later, chunks: readonly Uint8Array[], before: number): void {
+function writeLater(later: PooledWrite, chunks: readonly Uint8Array[], before: number): void {
   const { file, position, wanted, settle } = later;
   const { fd, path } = file;
   fs.writev(fd, chunks, position + before, (error, count) => {

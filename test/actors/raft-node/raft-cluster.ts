@@ -99,7 +99,7 @@ export class ClusterNode {
         links: {
           workerIndex: 0,
           workerCount: 1,
-          asideIndex: 0,
+          metadataWorkerIndex: 0,
           isUp: () => true,
           post: () => unused(),
           subscribe: () => {},

@@ -8,7 +8,7 @@ import type { RaftMessage } from "../../../src/actors/raft-node/core/messages.ts
 import { fromWire, toWire } from "../../../src/actors/raft-node/wire-form.ts";
 import { votersBatch } from "../../../src/metadata/control-records.ts";
 import { buildBatch } from "../../../protocol/src/kafka/record-batch.ts";
-import { decodePeerMessage, encodePeerMessage } from "../../../src/runtime/peer-envelope.ts";
+import { decodePeerMessage, encodePeerMessage } from "../../../src/runtime/peers/message-codec.ts";
 
 const voters = [
   {

@@ -3,7 +3,7 @@
 
 import { getHeapStatistics } from "node:v8";
 import { parentPort, workerData } from "node:worker_threads";
-import { giveMemoryBackAfterStart } from "../../../src/runtime/threads/memory-after-start.ts";
+import { shrinkHeapAfterStart } from "../../../src/runtime/threads/memory-after-start.ts";
 
 export type How = { readonly waitMs: number; readonly busy?: true };
 /** Bytes of the heap. */
@@ -23,7 +23,7 @@ function work(ms: number): void {
 const kept = { garbage: Array.from({ length: OBJECTS }, (_, index) => ({ text: `${index}` })) };
 const before = heapBytes();
 kept.garbage = [];
-giveMemoryBackAfterStart();
+shrinkHeapAfterStart();
 const startedMs = performance.now();
 const look = setInterval(() => {
   if (busy === true) work(LOOK_EVERY_MS / 2);

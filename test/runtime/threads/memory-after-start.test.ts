@@ -3,7 +3,7 @@ import { once } from "node:events";
 import type { TestContext } from "node:test";
 import { describe, it } from "node:test";
 import { Worker } from "node:worker_threads";
-import { allowGivingMemoryBack } from "../../../src/runtime/threads/memory-after-start.ts";
+import { allowHeapShrinking } from "../../../src/runtime/threads/memory-after-start.ts";
 import type { How, Seen } from "./memory-after-start-thread.ts";
 
 async function seenIn(t: TestContext, how: How): Promise<Seen> {
@@ -21,13 +21,13 @@ describe("memory after the start", () => {
   });
 
   it("goes back to the system once there is nothing to do", async (t) => {
-    allowGivingMemoryBack();
+    allowHeapShrinking();
     const seen = await seenIn(t, { waitMs: 20_000 });
     assert.ok(seen.after <= seen.before / 2, JSON.stringify(seen));
   });
 
   it("is left alone where there is work from the start", async (t) => {
-    allowGivingMemoryBack();
+    allowHeapShrinking();
     const seen = await seenIn(t, { waitMs: 2_000, busy: true });
     assert.ok(seen.after > seen.before / 2, JSON.stringify(seen));
   });

@@ -9,7 +9,7 @@ import type { TestContext } from "node:test";
 import type { Outcome } from "../../../protocol/src/base/outcome.ts";
 import { success } from "../../../protocol/src/base/outcome.ts";
 import type { DiskRequest } from "../../../src/runtime/ports.ts";
-import { ON_THE_SPOT_BYTES_MAX } from "../../../src/storage/real-disk/writes.ts";
+import { INLINE_BYTES_MAX } from "../../../src/storage/real-disk/writes.ts";
 import { realDisk } from "../../../src/storage/real-disk/disk.ts";
 import { scratchDirectory } from "../../support/scratch.ts";
 
@@ -47,7 +47,7 @@ describe("changes of names", () => {
   it("go to the pool beside others, and keep their order on each path", async (t) => {
     const { submit, at } = started(t);
     submit({ operation: "create", args: { path: at("busy") } });
-    const busy = submit(write(at("busy"), 64 * ON_THE_SPOT_BYTES_MAX));
+    const busy = submit(write(at("busy"), 64 * INLINE_BYTES_MAX));
     const asked = [
       submit({ operation: "makeDirectory", args: { path: at("folder") } }),
       submit({ operation: "create", args: { path: at("folder/a") } }),
@@ -70,11 +70,11 @@ describe("changes of names", () => {
       operation: "rename",
       args: { from: at("missing"), to: at("other") },
     };
-    const onTheSpot = await submit(missing).outcome;
-    submit(write(at("busy"), 64 * ON_THE_SPOT_BYTES_MAX));
+    const inline = await submit(missing).outcome;
+    submit(write(at("busy"), 64 * INLINE_BYTES_MAX));
     const later = submit(missing);
     assert.equal(later.isOnTheSpot, false);
-    for (const outcome of [onTheSpot, await later.outcome]) {
+    for (const outcome of [inline, await later.outcome]) {
       assert.ok(!outcome.ok && outcome.fault === "ENOENT");
     }
   });

@@ -4,7 +4,7 @@ import assert from "node:assert/strict";
 import { join } from "node:path";
 import { describe, it } from "node:test";
 import type { TestContext } from "node:test";
-import { DiskLane, Pace } from "../../../src/storage/real-disk/lanes.ts";
+import { DiskLane, LatencyMonitor } from "../../../src/storage/real-disk/lanes.ts";
 import type { OpenFile } from "../../../src/storage/real-disk/open-files.ts";
 import { OpenFiles } from "../../../src/storage/real-disk/open-files.ts";
 import { scratchDirectory } from "../../support/scratch.ts";
@@ -15,7 +15,7 @@ class Desk {
   private readonly directory: string;
 
   constructor(t: TestContext) {
-    const lane = new DiskLane(Infinity, new Pace(() => 0));
+    const lane = new DiskLane(Infinity, new LatencyMonitor(() => 0));
     this.files = new OpenFiles(3, { of: () => lane });
     t.after(() => this.files.closeAll());
     this.directory = scratchDirectory(t);

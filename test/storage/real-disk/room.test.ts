@@ -3,8 +3,7 @@
 import assert from "node:assert/strict";
 import { describe, it } from "node:test";
 import { leavesReserve, reserveBytesOf } from "../../../src/storage/data-directory/disk-reserve.ts";
-import { Room } from "../../../src/storage/real-disk/room.ts";
-import { blockBytesOf } from "../../../src/storage/real-disk/space.ts";
+import { blockBytesOf, SpaceGuard } from "../../../src/storage/real-disk/space.ts";
 
 const MIB = 1024 * 1024;
 const RECORDS = "/data/orders-0/00000000000000000000.log";
@@ -14,11 +13,11 @@ const reserve = { bytesOf: reserveBytesOf, isLeftBy: leavesReserve };
 class FullingDisk {
   asked = 0;
   freeBytes: number;
-  readonly room: Room;
+  readonly room: SpaceGuard;
 
   constructor(totalBytes: number) {
     this.freeBytes = totalBytes;
-    this.room = new Room(reserve, () => {
+    this.room = new SpaceGuard(reserve, () => {
       this.asked += 1;
       const { freeBytes } = this;
       return { totalBytes, freeBytes, ownFreeBytes: freeBytes };

@@ -8,19 +8,19 @@ import type { TestContext } from "node:test";
 import type { Outcome } from "../../../protocol/src/base/outcome.ts";
 import { success } from "../../../protocol/src/base/outcome.ts";
 import { OpenFiles } from "../../../src/storage/real-disk/open-files.ts";
-import { DiskLane, Pace } from "../../../src/storage/real-disk/lanes.ts";
+import { DiskLane, LatencyMonitor } from "../../../src/storage/real-disk/lanes.ts";
 import { PathOrder } from "../../../src/runtime/path-order.ts";
-import { ON_THE_SPOT_BYTES_MAX, WriteRate, Writes } from "../../../src/storage/real-disk/writes.ts";
+import { INLINE_BYTES_MAX, WriteRate, Writes } from "../../../src/storage/real-disk/writes.ts";
 import { scratchDirectory } from "../../support/scratch.ts";
 
 class Desk {
   nowMs = 0;
-  readonly pace = new Pace(() => this.nowMs);
+  readonly latency = new LatencyMonitor(() => this.nowMs);
   readonly path: string;
   private readonly writes: Writes;
 
   constructor(t: TestContext, avoidsWaiting = false) {
-    const lane = new DiskLane(Infinity, this.pace);
+    const lane = new DiskLane(Infinity, this.latency);
     const lanes = { of: () => lane };
     const files = new OpenFiles(8, lanes);
     t.after(() => files.closeAll());
@@ -28,7 +28,7 @@ class Desk {
     files.create(this.path);
     this.writes = new Writes(
       { files, lanes, order: new PathOrder() },
-      ON_THE_SPOT_BYTES_MAX,
+      INLINE_BYTES_MAX,
       avoidsWaiting ? new WriteRate(() => this.nowMs) : undefined,
     );
   }
@@ -55,14 +55,14 @@ describe("writes", () => {
 
   it("of more than a bound go to the thread pool", async (t) => {
     const desk = new Desk(t);
-    assert.equal(await desk.write(ON_THE_SPOT_BYTES_MAX), "on the spot");
-    assert.equal(await desk.write(ON_THE_SPOT_BYTES_MAX + 1), "later");
-    assert.deepEqual(readFileSync(desk.path), Buffer.alloc(ON_THE_SPOT_BYTES_MAX + 1, 7));
+    assert.equal(await desk.write(INLINE_BYTES_MAX), "on the spot");
+    assert.equal(await desk.write(INLINE_BYTES_MAX + 1), "later");
+    assert.deepEqual(readFileSync(desk.path), Buffer.alloc(INLINE_BYTES_MAX + 1, 7));
   });
 
   it("all go there while something has been under way for long, and some seconds more", async (t) => {
     const desk = new Desk(t);
-    const ended = desk.pace.begin();
+    const ended = desk.latency.begin();
     desk.nowMs += 50;
     assert.equal(await desk.write(10), "on the spot");
     desk.nowMs += 1;
@@ -76,7 +76,7 @@ describe("writes", () => {
 
   it("all go there after one has taken long on the spot", async (t) => {
     const desk = new Desk(t);
-    desk.pace.timed(() => (desk.nowMs += 51));
+    desk.latency.timed(() => (desk.nowMs += 51));
     assert.equal(await desk.write(10), "later");
     desk.nowMs += 5_000;
     assert.equal(await desk.write(10), "on the spot");

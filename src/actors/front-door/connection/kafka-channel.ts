@@ -298,9 +298,9 @@ export class KafkaChannel {
 
   #write(chunks: readonly Uint8Array[]): void {
     const bytes = this.#owner.memory.isFilling ? lengthOf(chunks) : 0;
-    const isTold = bytes >= LARGE_ANSWER_BYTES;
-    if (isTold) this.#unconfirmedBytes += bytes;
-    this.#owner.socket({ do: "write", connectionId: this.facts.id, chunks, isTold });
+    const reportBuffered = bytes >= LARGE_ANSWER_BYTES;
+    if (reportBuffered) this.#unconfirmedBytes += bytes;
+    this.#owner.socket({ do: "write", connectionId: this.facts.id, chunks, reportBuffered });
   }
 
   #countUnsent(): void {

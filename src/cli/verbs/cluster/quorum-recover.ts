@@ -5,7 +5,7 @@ import type { RecoveryPlan } from "../../../actors/raft-node/recovery.ts";
 import { planRecovery } from "../../../actors/raft-node/recovery.ts";
 import { bootstrapAddress } from "../../../../protocol/src/base/bootstrap-address.ts";
 import type { Outcome } from "../../../../protocol/src/base/outcome.ts";
-import { knock } from "../../../net/knock.ts";
+import { probe } from "../../../net/probe.ts";
 import { realClock } from "../../../../protocol/src/adapters/clock.ts";
 import { counted, namesInLine } from "../../frame/text.ts";
 import { CommandError, usageError } from "../../frame/errors.ts";
@@ -74,7 +74,7 @@ async function checkAreDown({ voters }: RecoveryPlan, lost: readonly number[]): 
     .filter(({ nodeId }) => lost.includes(nodeId))
     .flatMap(({ nodeId, endpoints }) => endpoints.map((address) => ({ nodeId, address })))
     .map(async ({ nodeId, address }) => {
-      const answer = await new Promise<Outcome<null>>((done) => knock(address, done));
+      const answer = await new Promise<Outcome<null>>((done) => probe(address, done));
       return answer.ok ? [`node ${nodeId} at ${bootstrapAddress(address)}`] : [];
     });
   const running = (await Promise.all(probes)).flat();

@@ -7,23 +7,23 @@
 //   stream is full and when it drains, and messages sent in between are queued here. If the queue
 //   overflows, the stream is closed, so a loss is always reported.
 
-import { joined, lengthOf } from "../../protocol/src/base/bytes.ts";
-import type { Outcome } from "../../protocol/src/base/outcome.ts";
-import { failure } from "../../protocol/src/base/outcome.ts";
-import type { PeerTarget } from "./actor.ts";
-import type { Cell } from "./cell.ts";
-import type { Worker } from "./worker.ts";
-import type { Connect } from "./peer-dialling.ts";
-import { deaf, PeerDialling } from "./peer-dialling.ts";
-import { decodePeerMessage, encodePeerMessage, peerMessageParts } from "./peer-envelope.ts";
+import { joined, lengthOf } from "../../../protocol/src/base/bytes.ts";
+import type { Outcome } from "../../../protocol/src/base/outcome.ts";
+import { failure } from "../../../protocol/src/base/outcome.ts";
+import type { PeerTarget } from "../actor.ts";
+import type { Cell } from "../cell.ts";
+import type { Worker } from "../worker.ts";
+import type { Connect } from "./dialer.ts";
+import { ignoreEvents, PeerDialer } from "./dialer.ts";
+import { decodePeerMessage, encodePeerMessage, peerMessageParts } from "./message-codec.ts";
 import type {
+  LaneStats,
   PeerHello,
   PeersOptions,
   PeerStream,
   PeerStreamEvents,
   SocketAddress,
-} from "./ports.ts";
-import type { LaneStats } from "./vitals.ts";
+} from "../ports.ts";
 
 /** Maximum number of open streams on the lane. */
 const STREAMS_MAX = 1000;
@@ -36,10 +36,10 @@ const ARGUMENTS_MAX = 10_000;
 const REFUSED = "refused";
 const REFUSAL_MAX = 200;
 
-type Open = {
+type OpenStream = {
   readonly hello: PeerHello;
   readonly stream: PeerStream;
-  readonly dialled: boolean;
+  readonly dialed: boolean;
   hasRoom: boolean;
   /** Messages queued while the stream is full. Unused on the control lane. */
   readonly waiting: (readonly Uint8Array[])[];
@@ -64,9 +64,9 @@ export class PeerLane {
   readonly #lane: PeerHello["lane"];
   /** Returns this node's identity, or undefined before it has joined. */
   readonly #joined: () => PeersOptions | undefined;
-  readonly #open = new Map<string, Open>();
-  readonly #dialling: PeerDialling;
-  readonly #hearers = new Map<string, Cell>();
+  readonly #open = new Map<string, OpenStream>();
+  readonly #dialer: PeerDialer;
+  readonly #subscribers = new Map<string, Cell>();
   /** The actors that need each dialed stream, by stream key. */
   readonly #needs = new Map<string, Set<Cell>>();
   /** Directory ID of the last refused node, so that its retries aren't logged again. */
@@ -81,33 +81,33 @@ export class PeerLane {
     this.#worker = worker;
     this.#lane = lane;
     this.#joined = joined;
-    const dialled = {
+    const dialed = {
       name: lane,
       joined,
       keyOf: (target: PeerTarget) => this.#keyOf(target),
       isOpen: (key: string) => this.#open.has(key),
       opened: (hello: PeerHello, stream: PeerStream) => this.#opened(hello, stream, true),
     };
-    this.#dialling = new PeerDialling(worker.ports, dialled, connect);
+    this.#dialer = new PeerDialer(worker.ports, dialed, connect);
   }
 
   get stats(): LaneStats {
     return { streams: this.#open.size, ...this.#stats };
   }
 
-  hear(channel: string, hearer: Cell): void {
-    this.#hearers.set(channel, hearer);
+  subscribe(channel: string, subscriber: Cell): void {
+    this.#subscribers.set(channel, subscriber);
   }
 
-  hearNoMore(cell: Cell): void {
-    for (const [channel, hearer] of this.#hearers) {
-      if (hearer === cell) this.#hearers.delete(channel);
+  unsubscribe(cell: Cell): void {
+    for (const [channel, subscriber] of this.#subscribers) {
+      if (subscriber === cell) this.#subscribers.delete(channel);
     }
   }
 
   /** Closes all streams and stops dialing. */
   close(): void {
-    this.#dialling.forgetAll();
+    this.#dialer.forgetAll();
     this.#needs.clear();
     for (const { stream } of this.#open.values()) stream.close();
     this.#open.clear();
@@ -118,13 +118,14 @@ export class PeerLane {
     return this.#lane === "control" ? `${nodeId}` : `${nodeId}/${workerIndex ?? "any"}`;
   }
 
-  #tell(kind: string, args: unknown, to: Cell): void {
-    this.#worker.enter(() => this.#worker.post.deliverCast(to, kind, args));
+  #notify(kind: string, args: unknown, to: Cell): void {
+    this.#worker.enter(() => this.#worker.router.deliverCast(to, kind, args));
   }
 
-  #tellAll(kind: string, { nodeId, workerIndex, directoryId }: PeerHello, detail?: string): void {
+  #notifyAll(kind: string, { nodeId, workerIndex, directoryId }: PeerHello, detail?: string): void {
     const args = { nodeId, workerIndex, directoryId, ...(detail === undefined ? {} : { detail }) };
-    for (const hearer of new Set(this.#hearers.values())) this.#tell(kind, args, hearer);
+    for (const subscriber of new Set(this.#subscribers.values()))
+      this.#notify(kind, args, subscriber);
   }
 
   // ------------------------------------------------------------ dialing
@@ -134,7 +135,7 @@ export class PeerLane {
     const owners = this.#needs.get(key);
     if (owners === undefined) this.#needs.set(key, new Set([owner]));
     else owners.add(owner);
-    this.#dialling.dial(target, address);
+    this.#dialer.dial(target, address);
   }
 
   /** The stream stays open while another actor needs it. */
@@ -144,19 +145,19 @@ export class PeerLane {
     owners?.delete(owner);
     if (owners !== undefined && owners.size > 0) return;
     this.#needs.delete(key);
-    const found = this.#dialling.forget(target);
+    const found = this.#dialer.forget(target);
     const open = found === undefined ? undefined : this.#open.get(found);
-    if (open?.dialled === true) open.stream.close();
+    if (open?.dialed === true) open.stream.close();
   }
 
   /** Call when the registered runs change. Closes the streams that `mayStay` rejects. */
-  joinedAnew(mayStay: (hello: PeerHello) => boolean): void {
+  rejoined(mayStay: (hello: PeerHello) => boolean): void {
     for (const open of [...this.#open.values()]) {
       if (mayStay(open.hello)) continue;
       open.stream.close();
       this.#closed(open, failure("refused", "this run of the node is over"));
     }
-    this.#dialling.tryNow();
+    this.#dialer.tryNow();
   }
 
   // ------------------------------------------------------------ streams
@@ -165,10 +166,10 @@ export class PeerLane {
     return this.#opened(hello, stream, false);
   }
 
-  #opened(hello: PeerHello, stream: PeerStream, dialled: boolean): PeerStreamEvents {
+  #opened(hello: PeerHello, stream: PeerStream, dialed: boolean): PeerStreamEvents {
     const { nodeId, directoryId } = hello;
     const own = this.#joined()?.hello.nodeId;
-    const open: Open = { hello, stream, dialled, hasRoom: true, waiting: [], waitingBytes: 0 };
+    const open: OpenStream = { hello, stream, dialed, hasRoom: true, waiting: [], waitingBytes: 0 };
     const key = this.#keyOf(hello);
     const there = this.#open.get(key);
     if (own === undefined || nodeId === own || this.#open.size >= STREAMS_MAX) {
@@ -178,13 +179,13 @@ export class PeerLane {
       return this.#refuse(hello, stream);
     }
     // If both sides dialed, both keep the lower node ID's stream. A repeated dial means a restart.
-    const isOurs = (each: Open): boolean => each.dialled === own < nodeId;
-    if (there !== undefined && there.dialled !== dialled && isOurs(there)) stream.close();
+    const isOurs = (each: OpenStream): boolean => each.dialed === own < nodeId;
+    if (there !== undefined && there.dialed !== dialed && isOurs(there)) stream.close();
     else {
       this.#open.set(key, open);
       this.#stats.streamsOpened += 1;
       there?.stream.close();
-      this.#tellAll(casts[this.#lane].opened, hello);
+      this.#notifyAll(casts[this.#lane].opened, hello);
     }
     return {
       message: (bytes) => this.#message(open, bytes),
@@ -212,10 +213,10 @@ export class PeerLane {
       this.#refused = directoryId;
     }
     stream.close();
-    return deaf;
+    return ignoreEvents;
   }
 
-  #message(open: Open, bytes: Uint8Array): void {
+  #message(open: OpenStream, bytes: Uint8Array): void {
     const { hello, stream } = open;
     const { nodeId, workerIndex, directoryId } = hello;
     this.#stats.messagesIn += 1;
@@ -223,18 +224,18 @@ export class PeerLane {
     // Another stream has replaced this one, and the subscribers have been notified.
     if (this.#lane !== "control" && this.#open.get(this.#keyOf(hello)) !== open) return;
     const decoded = decodePeerMessage(bytes);
-    const said = decoded.ok ? decoded.value : undefined;
-    if (Array.isArray(said) && said[0] === REFUSED) {
-      const why = typeof said[1] === "string" ? said[1].slice(0, REFUSAL_MAX) : "";
-      return this.#dialling.refused(this.#keyOf(hello), nodeId, why);
+    const received = decoded.ok ? decoded.value : undefined;
+    if (Array.isArray(received) && received[0] === REFUSED) {
+      const why = typeof received[1] === "string" ? received[1].slice(0, REFUSAL_MAX) : "";
+      return this.#dialer.refused(this.#keyOf(hello), nodeId, why);
     }
-    this.#dialling.heard(this.#keyOf(hello));
-    if (Array.isArray(said) && typeof said[0] === "string" && said.length === 2) {
-      const hearer = this.#hearers.get(said[0]);
-      const message: unknown = said[1];
+    this.#dialer.resetBackoff(this.#keyOf(hello));
+    if (Array.isArray(received) && typeof received[0] === "string" && received.length === 2) {
+      const subscriber = this.#subscribers.get(received[0]);
+      const message: unknown = received[1];
       const args = { nodeId, workerIndex, directoryId, message };
       // The subscriber may not have started yet, or the channel belongs to a later release.
-      if (hearer !== undefined) this.#tell(casts[this.#lane].message, args, hearer);
+      if (subscriber !== undefined) this.#notify(casts[this.#lane].message, args, subscriber);
       return;
     }
     const detail = decoded.ok ? "the message names no channel" : decoded.detail;
@@ -245,13 +246,13 @@ export class PeerLane {
     stream.close();
   }
 
-  #closed(open: Open, outcome: Outcome<null>): void {
+  #closed(open: OpenStream, outcome: Outcome<null>): void {
     const key = this.#keyOf(open.hello);
     if (this.#open.get(key) !== open) return;
     this.#open.delete(key);
     const detail = outcome.ok ? "closed" : outcome.detail;
-    this.#tellAll(casts[this.#lane].closed, open.hello, detail);
-    this.#dialling.closed(key);
+    this.#notifyAll(casts[this.#lane].closed, open.hello, detail);
+    this.#dialer.closed(key);
   }
 
   // ------------------------------------------------------------ sending
@@ -273,7 +274,7 @@ export class PeerLane {
         directoryId: null,
         detail: "there is no connection to the node",
       };
-      return this.#tell(casts.bulk.closed, args, sender);
+      return this.#notify(casts.bulk.closed, args, sender);
     }
     const parts = peerMessageParts(message);
     this.#countOut(lengthOf(parts));
@@ -287,7 +288,7 @@ export class PeerLane {
   }
 
   /** If any worker of the node will do, returns the first open stream. */
-  #find(target: PeerTarget): Open | undefined {
+  #find(target: PeerTarget): OpenStream | undefined {
     if (this.#lane === "control" || target.workerIndex !== undefined) {
       return this.#open.get(this.#keyOf(target));
     }
@@ -297,12 +298,12 @@ export class PeerLane {
     return undefined;
   }
 
-  #sendNow(open: Open, parts: readonly Uint8Array[]): void {
+  #sendNow(open: OpenStream, parts: readonly Uint8Array[]): void {
     open.hasRoom = open.stream.send(...asArguments(parts));
-    if (!open.hasRoom) this.#tellAll("bulkFull", open.hello);
+    if (!open.hasRoom) this.#notifyAll("bulkFull", open.hello);
   }
 
-  #keep(open: Open, parts: readonly Uint8Array[]): void {
+  #keep(open: OpenStream, parts: readonly Uint8Array[]): void {
     open.waiting.push(parts);
     open.waitingBytes += lengthOf(parts);
     if (open.waitingBytes <= WAITING_BYTES_MAX) return;
@@ -311,7 +312,7 @@ export class PeerLane {
     this.#closed(open, failure("tooLarge", `more than ${WAITING_BYTES_MAX} bytes are queued`));
   }
 
-  #drained(open: Open): void {
+  #drained(open: OpenStream): void {
     open.hasRoom = true;
     if (this.#lane === "control" || this.#open.get(this.#keyOf(open.hello)) !== open) return;
     while (open.hasRoom && open.waiting.length > 0) {
@@ -319,6 +320,6 @@ export class PeerLane {
       open.waitingBytes -= lengthOf(parts);
       open.hasRoom = open.stream.send(...asArguments(parts));
     }
-    if (open.hasRoom) this.#tellAll("bulkDrained", open.hello);
+    if (open.hasRoom) this.#notifyAll("bulkDrained", open.hello);
   }
 }

@@ -9,7 +9,7 @@ import type { Waiter } from "./calls.ts";
 import type { Cell } from "./cell.ts";
 import type { Worker } from "./worker.ts";
 import type { Effect, Routine, Signal } from "./routine.ts";
-import type { Deadline } from "./timers.ts";
+import type { Deadline } from "./deadlines.ts";
 
 /** Synchronous steps that a routine may take before yielding to other turns. */
 const STEPS_PER_TURN_MAX = 64;
@@ -110,7 +110,7 @@ function startEffect(worker: Worker, effect: Effect, waiter: Waiter): void {
       return;
     }
     case "ask":
-      worker.post.ask(effect.to, effect.kind, effect.args, effect.timeoutMs, waiter);
+      worker.router.ask(effect.to, effect.kind, effect.args, effect.timeoutMs, waiter);
       return;
     case "job":
       worker.ports.jobs.run(effect.job, (outcome) => worker.enter(() => waiter.settle(outcome)));

@@ -4,7 +4,7 @@ import assert from "node:assert/strict";
 import { describe, it } from "node:test";
 import type { FaultCode, Outcome } from "../../protocol/src/base/outcome.ts";
 import { failure, success } from "../../protocol/src/base/outcome.ts";
-import { patientDisk } from "../../src/runtime/patient-disk.ts";
+import { retryingDisk } from "../../src/runtime/retrying-disk.ts";
 import type { Disk, DiskOperation, DiskRequest } from "../../src/runtime/ports.ts";
 import { VirtualClock } from "../support/virtual-clock.ts";
 
@@ -44,7 +44,7 @@ class Desk {
       return undefined;
     };
     const log = { write: (_level: string, event: string) => void this.logged.push(event) };
-    this.disk = patientDisk({ disk: { submit }, clock: this.clock, log });
+    this.disk = retryingDisk({ disk: { submit }, clock: this.clock, log });
   }
 
   /** Tells how it stands with the operation. */

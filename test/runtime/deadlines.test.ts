@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { describe, it } from "node:test";
 import fc from "fast-check";
-import { Deadlines } from "../../src/runtime/timers.ts";
+import { Deadlines } from "../../src/runtime/deadlines.ts";
 import { FakeClock } from "../support/fake-ports.ts";
 
 describe("deadlines", () => {

@@ -2,10 +2,10 @@
 // Incoming bytes are untrusted. The head's nesting and counts are checked before decoding, so they
 // can't make msgpack allocate more than the bytes justify.
 
-import { inOne } from "../../protocol/src/base/bytes.ts";
-import type { Outcome } from "../../protocol/src/base/outcome.ts";
-import { failure, success } from "../../protocol/src/base/outcome.ts";
-import { BLOB_EXTENSION, packWithBlobs, unpackWithBlobs } from "./envelope.ts";
+import { inOne } from "../../../protocol/src/base/bytes.ts";
+import type { Outcome } from "../../../protocol/src/base/outcome.ts";
+import { failure, success } from "../../../protocol/src/base/outcome.ts";
+import { BLOB_EXTENSION, packWithBlobs, unpackWithBlobs } from "../envelope.ts";
 
 /** Size limit for one message between nodes. */
 export const PEER_MESSAGE_BYTES_MAX = 16 * 1024 * 1024;
@@ -32,7 +32,8 @@ export function encodePeerMessage(message: unknown): Uint8Array {
 /** The decoded blobs are views of `bytes`. */
 export function decodePeerMessage(bytes: Uint8Array): Outcome<unknown> {
   const view = new DataView(bytes.buffer, bytes.byteOffset, bytes.byteLength);
-  if (bytes.length < 8) return failure("corrupt", `${bytes.length} bytes are too short for a message`);
+  if (bytes.length < 8)
+    return failure("corrupt", `${bytes.length} bytes are too short for a message`);
   const headLength = view.getUint32(0);
   const count = view.getUint32(4);
   if (count > BLOBS_MAX || 8 + 4 * count + headLength > bytes.length) {
@@ -49,7 +50,7 @@ export function decodePeerMessage(bytes: Uint8Array): Outcome<unknown> {
     at += length;
   }
   if (at !== bytes.length) return failure("corrupt", "the message has trailing bytes");
-  const wrong = whatIsWrong(head);
+  const wrong = findProblem(head);
   if (wrong !== undefined) return failure("corrupt", wrong);
   try {
     return success(unpackWithBlobs(head, blobs));
@@ -59,7 +60,7 @@ export function decodePeerMessage(bytes: Uint8Array): Outcome<unknown> {
 }
 
 /** Validates msgpack without decoding it. Returns the problem, if any. */
-function whatIsWrong(head: Uint8Array): string | undefined {
+function findProblem(head: Uint8Array): string | undefined {
   const view = new DataView(head.buffer, head.byteOffset, head.byteLength);
   /** Values remaining at each nesting level. */
   const open: number[] = [1];

@@ -6,7 +6,7 @@ import { connect } from "node:net";
 import { describe, it } from "node:test";
 import { Worker } from "node:worker_threads";
 import type { Outcome } from "../../protocol/src/base/outcome.ts";
-import { knock } from "../../src/net/knock.ts";
+import { probe } from "../../src/net/probe.ts";
 import { freePorts } from "../support/node-cluster.ts";
 
 /** Takes no connection until the word is given: the kernel keeps one or two, and drops the packets of others. */
@@ -21,7 +21,7 @@ const deafListener = `
 `;
 
 function reached(port: number): Promise<Outcome<null>> {
-  return new Promise((resolve) => knock({ host: "127.0.0.1", port }, resolve));
+  return new Promise((resolve) => probe({ host: "127.0.0.1", port }, resolve));
 }
 
 describe("knocking at another node", () => {

@@ -2,9 +2,9 @@
 
 import assert from "node:assert/strict";
 import { describe, test } from "node:test";
-import { encodePeerMessage } from "../../src/runtime/peer-envelope.ts";
-import { BULK_BEGINS } from "../../src/runtime/peer-bulk-hello.ts";
-import { frameOf } from "../../src/runtime/peer-frames.ts";
+import { encodePeerMessage } from "../../src/runtime/peers/message-codec.ts";
+import { BULK_PREFIX } from "../../src/runtime/peers/bulk-stream.ts";
+import { frameOf } from "../../src/runtime/peers/frames.ts";
 import type { Connection } from "../../src/runtime/ports.ts";
 import { Life } from "../../simulator/src/life.ts";
 import { SimMachine, SimSockets } from "../../simulator/src/sockets.ts";
@@ -87,7 +87,7 @@ describe("the door that clients and other nodes share", () => {
       const node = world.start(1);
       world.start(2);
       const { say, isClosed } = visitor(world);
-      say(BULK_BEGINS, ...chunks);
+      say(BULK_PREFIX, ...chunks);
       const before = world.scheduler.nowMs();
       world.until(`${what}: ended`, isClosed);
       assert.ok(world.scheduler.nowMs() - before < 6_000, what);
@@ -101,7 +101,7 @@ describe("the door that clients and other nodes share", () => {
     const world = setUp(4);
     world.start(1);
     const { say, isClosed } = visitor(world);
-    say(BULK_BEGINS, Uint8Array.of(0, 0, 3, 0));
+    say(BULK_PREFIX, Uint8Array.of(0, 0, 3, 0));
     const before = world.scheduler.nowMs();
     while (!isClosed()) {
       say(Uint8Array.of(1));

@@ -4,33 +4,26 @@
 // Both sides send a heartbeat every second. That detects a dead connection in about three seconds,
 // whereas TCP would keep backing off.
 
-import { lengthOf } from "../../protocol/src/base/bytes.ts";
-import { certificateDoubt } from "../../protocol/src/base/node-certificate.ts";
-import type { Fault, Outcome } from "../../protocol/src/base/outcome.ts";
-import { failure, success } from "../../protocol/src/base/outcome.ts";
-import type { BulkSelf, BulkWish } from "./peer-bulk-hello.ts";
-import {
-  ANOTHER_WORKER,
-  BULK_BEGINS,
-  bulkHello,
-  bulkRefusal,
-  HELLO_BYTES_MAX,
-  readBulkHello,
-} from "./peer-bulk-hello.ts";
-import { deaf } from "./peer-dialling.ts";
-import type { Framed } from "./peer-frames.ts";
-import { frameOf, FrameReader, goodbye, stillHere } from "./peer-frames.ts";
+import { lengthOf } from "../../../protocol/src/base/bytes.ts";
+import { certificateDoubt } from "../../../protocol/src/base/node-certificate.ts";
+import type { Fault, Outcome } from "../../../protocol/src/base/outcome.ts";
+import { failure, success } from "../../../protocol/src/base/outcome.ts";
+import { ignoreEvents } from "./dialer.ts";
+import { decodePeerMessage, encodePeerMessage } from "./message-codec.ts";
+import type { Framed } from "./frames.ts";
+import { frameOf, FrameReader, goodbye, heartbeatFrame } from "./frames.ts";
 import type {
   Connection,
   ConnectionEvents,
   PeerDialEvents,
   PeerHello,
+  PeersOptions,
   PeerStream,
   PeerStreamEvents,
   SocketAddress,
   TimerHandle,
   WorkerPorts,
-} from "./ports.ts";
+} from "../ports.ts";
 
 const HIGH_WATER_BYTES = 4 * 1024 * 1024;
 const CONNECT_WITHIN_MS = 1_000;
@@ -44,7 +37,7 @@ const SILENT_TICKS_MAX = 3;
 /** Ticks allowed for the peer's hello, even if bytes keep trickling in. */
 const HELLO_TICKS_MAX = 5;
 
-const NOT_TAKEN =
+const CLOSED_IN_HANDSHAKE =
   "the other node closed the connection during the handshake: it may be starting, running an earlier release, or not trust this node's certificate";
 
 export type BulkPorts = Pick<WorkerPorts, "clock" | "disk" | "sockets">;
@@ -52,19 +45,19 @@ export type BulkPorts = Pick<WorkerPorts, "clock" | "disk" | "sockets">;
 /**
  * Called with the peer's hello or the reason to refuse it. Returns the handlers for later events.
  */
-type Greet = (hello: PeerHello | string, stream: BulkStream) => PeerStreamEvents;
+type OnHello = (hello: PeerHello | string, stream: BulkStream) => PeerStreamEvents;
 
 class BulkStream implements PeerStream, ConnectionEvents {
   readonly #ports: BulkPorts;
   readonly #connection: Connection;
   readonly #self: BulkSelf;
-  readonly #greet: Greet;
+  readonly #onHello: OnHello;
   readonly #frames: FrameReader;
   #events: PeerStreamEvents;
-  #isGreeted = false;
+  #hasHello = false;
   #isOver = false;
   #isEnding = false;
-  #saidGoodbye = false;
+  #gotGoodbye = false;
   #isFull = false;
   /** Whether anything was sent since the last tick. */
   #hasSent = true;
@@ -81,13 +74,13 @@ class BulkStream implements PeerStream, ConnectionEvents {
     connection: Connection,
     self: BulkSelf,
     events: PeerStreamEvents,
-    greet: Greet,
+    onHello: OnHello,
   ) {
     this.#ports = ports;
     this.#connection = connection;
     this.#self = self;
     this.#events = events;
-    this.#greet = greet;
+    this.#onHello = onHello;
     this.#frames = new FrameReader(HELLO_BYTES_MAX, ports.disk.buffers);
     this.#timer = this.#startTick();
   }
@@ -117,8 +110,8 @@ class BulkStream implements PeerStream, ConnectionEvents {
     this.#connection.end();
   }
 
-  sayHello(wish: BulkWish, before: readonly Uint8Array[] = []): void {
-    this.#write([...before, ...frameOf([bulkHello(this.#self, wish)])]);
+  sendHello(wanted: BulkTarget, before: readonly Uint8Array[] = []): void {
+    this.#write([...before, ...frameOf([bulkHello(this.#self, wanted)])]);
   }
 
   refuse(why: string): void {
@@ -160,21 +153,21 @@ class BulkStream implements PeerStream, ConnectionEvents {
     this.#silentTicks = 0;
     for (const framed of this.#frames.read(chunk)) {
       if (this.#isOver) return;
-      this.#heard(framed);
+      this.#onFrame(framed);
     }
   }
 
-  #heard(framed: Framed): void {
+  #onFrame(framed: Framed): void {
     if (framed === "goodbye") {
-      this.#saidGoodbye = true;
+      this.#gotGoodbye = true;
     } else if (framed === "tooLarge") {
       this.fail(failure("tooLarge", `a message of more than ${this.#frames.bytesMax} bytes`));
-    } else if (this.#isGreeted) {
+    } else if (this.#hasHello) {
       this.#events.message(framed);
     } else {
-      this.#isGreeted = true;
+      this.#hasHello = true;
       this.#frames.bytesMax = this.#self.messageBytesMax;
-      this.#events = this.#greet(readBulkHello(framed, this.#self), this);
+      this.#events = this.#onHello(readBulkHello(framed, this.#self), this);
     }
   }
 
@@ -186,9 +179,9 @@ class BulkStream implements PeerStream, ConnectionEvents {
   }
 
   closed(fault: Outcome<null>): void {
-    const isGood = this.#saidGoodbye || (this.#isEnding && fault.ok);
+    const isGood = this.#gotGoodbye || (this.#isEnding && fault.ok);
     if (isGood) this.#finish(success(null));
-    else if (!this.#isGreeted) this.#finish(failure("ECONNRESET", NOT_TAKEN));
+    else if (!this.#hasHello) this.#finish(failure("ECONNRESET", CLOSED_IN_HANDSHAKE));
     else this.#finish(fault.ok ? failure("ECONNRESET", "the connection broke") : fault);
   }
 
@@ -215,24 +208,28 @@ class BulkStream implements PeerStream, ConnectionEvents {
     this.#timer = this.#startTick();
     this.#ticks += 1;
     this.#silentTicks += 1;
-    const isLate = !this.#isGreeted && this.#ticks >= HELLO_TICKS_MAX;
+    const isLate = !this.#hasHello && this.#ticks >= HELLO_TICKS_MAX;
     if (this.#silentTicks > SILENT_TICKS_MAX || isLate) {
       return this.fail(failure("timeout", "the other node does not answer"));
     }
-    if (!this.#hasSent && this.#isGreeted && !this.#isEnding) this.#write([stillHere]);
+    if (!this.#hasSent && this.#hasHello && !this.#isEnding) this.#write([heartbeatFrame]);
     this.#hasSent = false;
   }
 }
 
 /** Returns why the peer's certificate doesn't match its hello, or null if it does or TLS is off. */
-function doubtOf({ nodeId }: PeerHello, connection: Connection, ports: BulkPorts): string | null {
+function certificateProblem(
+  { nodeId }: PeerHello,
+  connection: Connection,
+  ports: BulkPorts,
+): string | null {
   if (ports.sockets.nodeTls === undefined) return null;
   return certificateDoubt(nodeId, connection.certifiedNode ?? null);
 }
 
 /**
  * Accepts a connection that started with the bulk prefix. `rest` holds the bytes after the prefix.
- * Calls `doubted` with the reason if the peer's certificate is rejected.
+ * Calls `onRejected` with the reason if the peer's certificate is rejected.
  */
 export function acceptBulk(
   ports: BulkPorts,
@@ -240,18 +237,19 @@ export function acceptBulk(
   rest: Uint8Array,
   self: BulkSelf,
   accepted: (hello: PeerHello, stream: PeerStream) => PeerStreamEvents,
-  doubted: (why: string) => void = () => {},
+  onRejected: (why: string) => void = () => {},
 ): ConnectionEvents {
-  const stream = new BulkStream(ports, connection, self, deaf, (said, its) => {
-    const doubt = typeof said === "string" ? null : doubtOf(said, connection, ports);
-    if (doubt !== null) doubted(`it ${doubt}`);
-    const hello = doubt === null ? said : `this node ${doubt}`;
+  const stream = new BulkStream(ports, connection, self, ignoreEvents, (received, opening) => {
+    const problem =
+      typeof received === "string" ? null : certificateProblem(received, connection, ports);
+    if (problem !== null) onRejected(`it ${problem}`);
+    const hello = problem === null ? received : `this node ${problem}`;
     if (typeof hello === "string") {
-      its.refuse(hello);
-      return deaf;
+      opening.refuse(hello);
+      return ignoreEvents;
     }
-    its.sayHello({ to: hello.incarnationId!, wants: null });
-    return accepted(hello, its);
+    opening.sendHello({ to: hello.incarnationId!, wants: null });
+    return accepted(hello, opening);
   });
   if (rest.length > 0) stream.bytes(rest);
   return stream;
@@ -278,27 +276,115 @@ export function dialBulk(
   const { bulkTls } = ports.sockets;
   let stream: BulkStream | undefined;
   const opened = (connection: Connection): void => {
-    stream = new BulkStream(ports, connection, self, events, (said, its) => {
-      const doubt = typeof said === "string" ? null : doubtOf(said, connection, ports);
-      const hello = doubt === null ? said : `the other node ${doubt}`;
+    stream = new BulkStream(ports, connection, self, events, (received, opening) => {
+      const problem =
+        typeof received === "string" ? null : certificateProblem(received, connection, ports);
+      const hello = problem === null ? received : `the other node ${problem}`;
       if (hello === ANOTHER_WORKER) {
-        its.close();
+        opening.close();
         dialBulk(ports, { nodeId, workerIndex }, address, self, events, triesLeft - 1);
-        return deaf;
+        return ignoreEvents;
       }
-      if (typeof hello === "string") its.fail(failure("refused", hello));
-      else events.opened(hello, its);
+      if (typeof hello === "string") opening.fail(failure("refused", hello));
+      else events.opened(hello, opening);
       return events;
     });
-    const wish = { to: run, wants: triesLeft > 0 ? workerIndex : null };
+    const wanted = { to: run, wants: triesLeft > 0 ? workerIndex : null };
     // The prefix distinguishes nodes from clients, and is unnecessary inside the nodes' own TLS.
-    stream.sayHello(wish, bulkTls?.isNode === true ? [] : [BULK_BEGINS]);
+    stream.sendHello(wanted, bulkTls?.isNode === true ? [] : [BULK_PREFIX]);
   };
-  const dialled = {
+  const dialed = {
     opened,
     bytes: (chunk: Uint8Array) => stream?.bytes(chunk),
     drained: () => stream?.drained(),
     closed: (fault: Outcome<null>) => (stream ?? events).closed(fault),
   };
-  ports.sockets.connect(address, dialled, CONNECT_WITHIN_MS, bulkTls);
+  ports.sockets.connect(address, dialed, CONNECT_WITHIN_MS, bulkTls);
+}
+
+// The handshake of the bulk lane. Its streams arrive on the client port, so they start with bytes
+// that no Kafka client can send: a frame length of over 1 GB, followed by an API key that doesn't
+// exist.
+//
+// The dialer then sends its own incarnation ID and the one it expects. Nodes know these from the
+// metadata and clients don't, which keeps out both strangers and earlier runs of a node.
+
+/** "GofkaBk1". */
+export const BULK_PREFIX = Uint8Array.of(0x47, 0x6f, 0x66, 0x6b, 0x61, 0x42, 0x6b, 0x31);
+/** Size limit for either side's hello. */
+const HELLO_BYTES_MAX = 1024;
+
+/** Whether the bytes start a bulk stream. Returns undefined if there are too few to decide. */
+export function hasBulkPrefix(bytes: Uint8Array): boolean | undefined {
+  const count = Math.min(bytes.length, BULK_PREFIX.length);
+  for (let at = 0; at < count; at++) {
+    if (bytes[at] !== BULK_PREFIX[at]) return false;
+  }
+  return count === BULK_PREFIX.length ? true : undefined;
+}
+
+/**
+ * The OS gives a connection to any listening worker, so the dialer may have to retry. It compares
+ * the refusal with this text, which therefore must never change.
+ */
+const ANOTHER_WORKER = "another worker is wanted";
+
+/** This node's identity on the bulk lane. */
+export type BulkSelf = PeersOptions & {
+  /** Returns a node's registered incarnation ID. Works for this node too. */
+  readonly runOf: (nodeId: number) => string | undefined;
+  /**
+   * Whether this worker serves the requested index. The dialer may have more workers than we do.
+   */
+  readonly isWorker: (wanted: number) => boolean;
+};
+
+type BulkTarget = {
+  /** The expected incarnation ID of the other node. */
+  readonly to: string;
+  /** The requested worker index, or null for any. */
+  readonly wants: number | null;
+};
+
+function bulkHello({ hello, runOf }: BulkSelf, wanted: BulkTarget): Uint8Array {
+  return encodePeerMessage({ ...hello, incarnationId: runOf(hello.nodeId), ...wanted });
+}
+
+function bulkRefusal(why: string): Uint8Array {
+  return encodePeerMessage({ refused: why });
+}
+
+/** Returns the peer's hello, or the reason to refuse it. */
+function readBulkHello(bytes: Uint8Array, self: BulkSelf): PeerHello | string {
+  const decoded = decodePeerMessage(bytes);
+  const received: unknown = decoded.ok ? decoded.value : undefined;
+  if (typeof received !== "object" || received === null) return "it does not say who it is";
+  const fields = received as Readonly<Record<string, unknown>>;
+  const { clusterId, nodeId, directoryId = null, workerIndex, incarnationId, to } = fields;
+  const { refused, wants } = fields;
+  if (typeof refused === "string") return refused;
+  if (typeof clusterId !== "string" || !isCount(nodeId) || !isCount(workerIndex)) {
+    return "it does not say who it is";
+  }
+  if (directoryId !== null && typeof directoryId !== "string") return "it does not say who it is";
+  const { hello: own, runOf } = self;
+  if (clusterId !== own.clusterId) return `this node belongs to cluster ${own.clusterId}`;
+  if (nodeId === own.nodeId) return `the address leads back to node ${nodeId} itself`;
+  if (to === undefined || to !== runOf(own.nodeId)) return "another run of this node is meant";
+  if (incarnationId === undefined || incarnationId !== runOf(nodeId)) {
+    return `this run of node ${nodeId} is not registered`;
+  }
+  if (isCount(wants) && !self.isWorker(wants)) return ANOTHER_WORKER;
+  return {
+    clusterId,
+    nodeId,
+    directoryId,
+    workerIndex,
+    incarnationId: incarnationId as string,
+    lane: "bulk",
+  };
+}
+
+function isCount(value: unknown): value is number {
+  return Number.isInteger(value) && (value as number) >= 0;
 }

@@ -19,10 +19,10 @@ import { socketFault } from "../../protocol/src/adapters/fault-codes.ts";
 const NEXT_TRY_MS = 500;
 /** Longer than any round trip, so an attempt without a reply by then was lost. */
 const TRY_WITHIN_MS = 3_000;
-const KNOCK_WITHIN_MS = 10_000;
+const PROBE_WITHIN_MS = 10_000;
 
 /** Calls `done` once, with success if something is listening. */
-export function knock(to: SocketAddress, done: (outcome: Outcome<null>) => void): void {
+export function probe(to: SocketAddress, done: (outcome: Outcome<null>) => void): void {
   const tries = new Set<Socket>();
   const settle = (outcome: Outcome<null>): void => {
     clearInterval(again);
@@ -45,7 +45,7 @@ export function knock(to: SocketAddress, done: (outcome: Outcome<null>) => void)
   const again = setInterval(tryOnce, NEXT_TRY_MS);
   const tooLate = setTimeout(
     () => settle(failure("timeout", `${bootstrapAddress(to)} does not answer`)),
-    KNOCK_WITHIN_MS,
+    PROBE_WITHIN_MS,
   );
   tryOnce();
 }

@@ -3,16 +3,16 @@
 //
 // Each received frame has its own buffer, which can be given away. Large buffers are lent.
 
-import { inOne, lengthOf, release, uninitialized } from "../../protocol/src/base/bytes.ts";
-import type { ReadBuffers } from "./ports.ts";
+import { inOne, lengthOf, release, uninitialized } from "../../../protocol/src/base/bytes.ts";
+import type { ReadBuffers } from "../ports.ts";
 
 const LENGTH_BYTES = 4;
-const STILL_HERE = 0;
+const HEARTBEAT = 0;
 const GOODBYE = 0xffff_ffff;
 /** Parts up to this size are joined, because a system call takes a limited number of buffers. */
 const JOINED_BYTES_MAX = 4 * 1024;
 
-export const stillHere = Uint8Array.of(0, 0, 0, 0);
+export const heartbeatFrame = Uint8Array.of(0, 0, 0, 0);
 export const goodbye = Uint8Array.of(0xff, 0xff, 0xff, 0xff);
 
 /** Returns the chunks to write for one message. Large parts aren't copied. */
@@ -80,7 +80,7 @@ export class FrameReader {
     const length = this.#length;
     this.#length = 0;
     this.#lengthBytes = 0;
-    if (length === STILL_HERE) return undefined;
+    if (length === HEARTBEAT) return undefined;
     if (length === GOODBYE) return "goodbye";
     if (length > this.bytesMax) return "tooLarge";
     this.#frame = this.#take(length);

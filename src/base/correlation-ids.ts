@@ -4,6 +4,6 @@
 /** Minimum distance between two different starting IDs. */
 const APART = 2 ** 16;
 
-export function firstQuestion({ uint32 }: { readonly uint32: () => number }): number {
+export function firstCorrelationId({ uint32 }: { readonly uint32: () => number }): number {
   return uint32() * APART + 1;
 }

@@ -8,23 +8,22 @@ import { failure, success } from "../../protocol/src/base/outcome.ts";
 import type { Fault } from "../../protocol/src/base/outcome.ts";
 import type { ActorRef, Protocol, ReplyTo } from "./actor.ts";
 import type { PendingCalls, Waiter } from "./calls.ts";
-import type { AnyKind, Cell, HeldCall } from "./cell.ts";
+import type { AnyKind, Cell, HeldCall, TurnQueue } from "./cell.ts";
+import { methodOf, weightOf } from "./cell.ts";
 import type { WorkerMessage } from "./envelope.ts";
 import { encodeEnvelope } from "./envelope.ts";
-import type { TurnQueue } from "./mailbox.ts";
-import { methodOf, weightOf } from "./mailbox.ts";
 import type { WorkerPorts, Links, ReadBuffers } from "./ports.ts";
 
 /** The slot of a call that hasn't been delivered yet. */
 const NONE = -1;
 
 /** Removes a call that the actor has answered or forwarded. */
-function letGo(cell: Cell, call: ReplyTo<unknown>): void {
+function releaseCall(cell: Cell, call: ReplyTo<unknown>): void {
   const { slot } = call as HeldCall;
   if (cell.held.at(slot) === call) cell.held.takeOut(slot);
 }
 
-export class PostOffice {
+export class MessageRouter {
   /** Buffers that actors have given away since the last flush. */
   readonly given = new Set<ArrayBuffer>();
   envelopesSent = 0;
@@ -47,7 +46,9 @@ export class PostOffice {
     this.buffers = disk.buffers;
     this.calls = calls;
     this.queue = queue;
-    this.outgoing = Array.from({ length: Math.max(links.workerCount, links.asideIndex + 1) });
+    this.outgoing = Array.from({
+      length: Math.max(links.workerCount, links.metadataWorkerIndex + 1),
+    });
     for (const kind of kinds) {
       this.kinds.set(kind.kind, kind);
       this.cells.set(kind.kind, new Map());
@@ -58,8 +59,8 @@ export class PostOffice {
 
   placeOf(ref: ActorRef<Protocol>): number {
     if (this.outgoing.length === 1) return this.links.workerIndex;
-    const { workerCount, asideIndex } = this.links;
-    return this.kindOf(ref.kind).placeOn(ref.key, workerCount, asideIndex);
+    const { workerCount, metadataWorkerIndex } = this.links;
+    return this.kindOf(ref.kind).placeOn(ref.key, workerCount, metadataWorkerIndex);
   }
 
   kindOf(name: string): AnyKind {
@@ -99,7 +100,7 @@ export class PostOffice {
     const bytes = weightOf(args);
     // Casts are rate-limited at their source, so a full mailbox means that one of those limits is
     // wrong.
-    assert(this.hasRoom(cell, bytes), `mailbox of ${cell.ref.kind} ${cell.ref.key} is full`);
+    assert(cell.hasRoom(bytes), `mailbox of ${cell.ref.kind} ${cell.ref.key} is full`);
     this.post(cell, kind, args, undefined, bytes);
   }
 
@@ -130,7 +131,7 @@ export class PostOffice {
   }
 
   reply(cell: Cell, to: ReplyTo<unknown>, value: unknown): void {
-    letGo(cell, to);
+    releaseCall(cell, to);
     if (to.worker === this.links.workerIndex) this.calls.settle(to.callId, success(value));
     else this.send(to.worker, ["reply", to.callId, value]);
   }
@@ -142,8 +143,11 @@ export class PostOffice {
     args: unknown,
     replyTo: ReplyTo<unknown>,
   ): void {
-    assert(this.placeOf(to) === this.links.workerIndex, "a call can only be passed to the same worker");
-    letGo(cell, replyTo);
+    assert(
+      this.placeOf(to) === this.links.workerIndex,
+      "a call can only be passed to the same worker",
+    );
+    releaseCall(cell, replyTo);
     this.deliverCall(to, kind, args, { ...replyTo, slot: NONE });
   }
 
@@ -180,7 +184,7 @@ export class PostOffice {
       return this.refuse(replyTo, failure("noSuchActor", `no ${to.kind} ${to.key} here`));
     }
     const bytes = weightOf(args);
-    if (!this.hasRoom(cell, bytes)) {
+    if (!cell.hasRoom(bytes)) {
       return this.refuse(
         replyTo,
         failure("mailboxFull", `mailbox of ${to.kind} ${to.key} is full`),
@@ -195,11 +199,6 @@ export class PostOffice {
     else this.send(replyTo.worker, ["fault", replyTo.callId, fault.fault, fault.detail]);
   }
 
-  private hasRoom(cell: Cell, bytes: number): boolean {
-    const { messagesMax, bytesMax } = cell.kind.mailbox;
-    return cell.queuedMessages < messagesMax && cell.queuedBytes + bytes <= bytesMax;
-  }
-
   private post(
     cell: Cell,
     kind: string,
@@ -207,8 +206,7 @@ export class PostOffice {
     replyTo: ReplyTo<unknown> | undefined,
     bytes: number,
   ): void {
-    cell.queuedMessages += 1;
-    cell.queuedBytes += bytes;
+    cell.noteQueued(bytes);
     this.queue.push({ cell, method: methodOf(kind), args, replyTo, bytes });
   }
 

@@ -1,7 +1,7 @@
 // Keeps outgoing streams open on one lane, and reconnects with exponential backoff.
 
-import type { Outcome } from "../../protocol/src/base/outcome.ts";
-import type { PeerTarget } from "./actor.ts";
+import type { Outcome } from "../../../protocol/src/base/outcome.ts";
+import type { PeerTarget } from "../actor.ts";
 import type {
   PeerDialEvents,
   PeerHello,
@@ -12,7 +12,7 @@ import type {
   SocketAddress,
   TimerHandle,
   WorkerPorts,
-} from "./ports.ts";
+} from "../ports.ts";
 
 /** Backoff between the starts of two attempts. Jitter shortens each by up to half. */
 const FIRST_PAUSE_MS = 20;
@@ -26,9 +26,13 @@ export type Connect = (
   events: PeerDialEvents,
 ) => void;
 
-export const deaf: PeerStreamEvents = { message: () => {}, drained: () => {}, closed: () => {} };
+export const ignoreEvents: PeerStreamEvents = {
+  message: () => {},
+  drained: () => {},
+  closed: () => {},
+};
 
-type Dialled = {
+type DialTarget = {
   readonly target: PeerTarget;
   address: SocketAddress;
   /** Key of the stream to the peer that last answered. Undefined if that's still unknown. */
@@ -46,7 +50,7 @@ type Dialled = {
 };
 
 /** The dialer's view of its lane. */
-export type DialledLane = {
+export type DialerLane = {
   readonly name: PeerLaneName;
   /** Returns this node's identity, or undefined before it has joined. */
   readonly joined: () => PeersOptions | undefined;
@@ -56,15 +60,15 @@ export type DialledLane = {
   readonly opened: (hello: PeerHello, stream: PeerStream) => PeerStreamEvents;
 };
 
-export class PeerDialling {
+export class PeerDialer {
   readonly #ports: Pick<WorkerPorts, "clock" | "random" | "log">;
-  readonly #lane: DialledLane;
+  readonly #lane: DialerLane;
   readonly #connect: Connect;
-  readonly #dialled = new Map<string, Dialled>();
+  readonly #dialed = new Map<string, DialTarget>();
 
   constructor(
     ports: Pick<WorkerPorts, "clock" | "random" | "log">,
-    lane: DialledLane,
+    lane: DialerLane,
     connect: Connect,
   ) {
     this.#ports = ports;
@@ -74,14 +78,14 @@ export class PeerDialling {
 
   dial(target: PeerTarget, address: SocketAddress): void {
     const key = this.#lane.keyOf(target);
-    const known = this.#dialled.get(key);
+    const known = this.#dialed.get(key);
     if (known !== undefined) {
       known.address = address;
       return;
     }
     const { nodeId, workerIndex } = target;
     const isSure = nodeId >= 0 && (this.#lane.name === "control" || workerIndex !== undefined);
-    this.#dialled.set(key, {
+    this.#dialed.set(key, {
       target,
       address,
       found: isSure ? key : undefined,
@@ -98,19 +102,19 @@ export class PeerDialling {
   /** Stops dialing the target. Returns the key of its stream, if known. */
   forget(target: PeerTarget): string | undefined {
     const key = this.#lane.keyOf(target);
-    const known = this.#dialled.get(key);
+    const known = this.#dialed.get(key);
     if (known?.timer !== undefined) this.#ports.clock.stopTimer(known.timer);
-    this.#dialled.delete(key);
+    this.#dialed.delete(key);
     return known?.found;
   }
 
   forgetAll(): void {
-    for (const { target } of [...this.#dialled.values()]) this.forget(target);
+    for (const { target } of [...this.#dialed.values()]) this.forget(target);
   }
 
   /** Retries all targets now, after a change that may let failed attempts succeed. */
   tryNow(): void {
-    for (const [key, known] of this.#dialled) {
+    for (const [key, known] of this.#dialed) {
       if (known.timer !== undefined) this.#ports.clock.stopTimer(known.timer);
       known.timer = undefined;
       known.pauseMs = FIRST_PAUSE_MS;
@@ -121,7 +125,7 @@ export class PeerDialling {
   #tryToOpen(key: string): void {
     const { joined, isOpen } = this.#lane;
     const options = joined();
-    const known = this.#dialled.get(key);
+    const known = this.#dialed.get(key);
     if (options === undefined || known === undefined || known.isTrying || known.isItself) return;
     if (known.found !== undefined && isOpen(known.found)) return;
     known.isTrying = true;
@@ -130,9 +134,9 @@ export class PeerDialling {
     this.#connect(known.target, known.address, options, {
       opened: (hello, stream) => {
         known.isTrying = false;
-        const isForgotten = this.#dialled.get(key) !== known;
+        const isForgotten = this.#dialed.get(key) !== known;
         if (isForgotten) stream.close();
-        events = isForgotten ? deaf : this.#answered(known, hello, stream, options);
+        events = isForgotten ? ignoreEvents : this.#answered(known, hello, stream, options);
       },
       message: (bytes) => events?.message(bytes),
       drained: () => events?.drained(),
@@ -147,7 +151,7 @@ export class PeerDialling {
   }
 
   #answered(
-    known: Dialled,
+    known: DialTarget,
     hello: PeerHello,
     stream: PeerStream,
     { hello: own }: PeersOptions,
@@ -156,7 +160,7 @@ export class PeerDialling {
     if (wanted < 0 && hello.nodeId === own.nodeId) {
       known.isItself = true;
       stream.close();
-      return deaf;
+      return ignoreEvents;
     }
     const { name, keyOf, opened } = this.#lane;
     const isNode = wanted < 0 || hello.nodeId === wanted;
@@ -170,10 +174,10 @@ export class PeerDialling {
     const what = isNode ? "another worker has this address" : "another node has this address";
     this.#ports.log.write("error", what, { wanted, found, workerIndex: hello.workerIndex });
     stream.close();
-    return deaf;
+    return ignoreEvents;
   }
 
-  #note(known: Dialled, outcome: Outcome<null>): void {
+  #note(known: DialTarget, outcome: Outcome<null>): void {
     const fault = outcome.ok ? "closed" : `${outcome.fault}: ${outcome.detail}`;
     if (fault === known.fault) return;
     known.fault = fault;
@@ -184,7 +188,7 @@ export class PeerDialling {
   }
 
   #openLater(key: string): void {
-    const known = this.#dialled.get(key);
+    const known = this.#dialed.get(key);
     if (known === undefined || known.isTrying || known.timer !== undefined) return;
     const { clock, random } = this.#ports;
     const pauseMs = known.pauseMs * (0.5 + random.float() / 2);
@@ -200,8 +204,8 @@ export class PeerDialling {
   // ------------------------------------------------------------ stream events
 
   /** Resets the backoff. Only a received message does that, since a refused stream also opens. */
-  heard(stream: string): void {
-    for (const known of this.#dialled.values()) {
+  resetBackoff(stream: string): void {
+    for (const known of this.#dialed.values()) {
       if (known.found !== stream) continue;
       known.pauseMs = FIRST_PAUSE_MS;
       known.fault = "";
@@ -210,14 +214,14 @@ export class PeerDialling {
 
   /** Logs the other node's reason for refusing this one. */
   refused(stream: string, nodeId: number, why: string): void {
-    const known = [...this.#dialled.values()].find(({ found }) => found === stream);
+    const known = [...this.#dialed.values()].find(({ found }) => found === stream);
     if (known === undefined || known.fault === why) return;
     known.fault = why;
     this.#ports.log.write("error", "refused by another node", { by: nodeId, why });
   }
 
   closed(stream: string): void {
-    for (const [key, { found }] of this.#dialled) {
+    for (const [key, { found }] of this.#dialed) {
       if (found === stream) this.#openLater(key);
     }
   }

@@ -3,7 +3,7 @@
 import { strict as assert } from "node:assert";
 import { writeFileSync } from "node:fs";
 import { it } from "node:test";
-import { ShownCertificates } from "../../src/net/shown-certificates.ts";
+import { ListenerCertificates } from "../../src/net/tls-material.ts";
 import { tlsSettings } from "../contract/tls.contract.ts";
 import { Authority } from "../support/authority.ts";
 import { scratchDirectory } from "../support/scratch.ts";
@@ -15,7 +15,7 @@ it("a file that a listener cannot use says nothing of the certificate that it sh
   const file = authority.sign("node", { days: 10 });
   const authorities = { file: authority.file, password: null };
   const tls = tlsSettings({ file, password: null }, { authorities, clientAuth: "none" });
-  const shown = new ShownCertificates([{ listener: "OUTSIDE", tls }], Date.now());
+  const shown = new ListenerCertificates([{ listener: "OUTSIDE", tls }], Date.now());
   const daysLeft = (): number => {
     const [{ listener, expiresMs }] = shown.ends(Date.now()) as [
       { listener: string; expiresMs: number },

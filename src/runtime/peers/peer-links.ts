@@ -2,15 +2,15 @@
 // supplies this node's identity. One actor owns the two lanes on the quorum's port, and another
 // owns the bulk lane.
 
-import { bootstrapAddress } from "../../protocol/src/base/bootstrap-address.ts";
-import type { Outcome } from "../../protocol/src/base/outcome.ts";
-import type { NodeRun, PeerCommand } from "./actor.ts";
-import type { Cell } from "./cell.ts";
-import type { Worker } from "./worker.ts";
-import { acceptBulk, dialBulk } from "./peer-bulk.ts";
-import type { BulkSelf } from "./peer-bulk-hello.ts";
-import { PEER_MESSAGE_BYTES_MAX } from "./peer-envelope.ts";
-import { PeerLane } from "./peer-lane.ts";
+import { bootstrapAddress } from "../../../protocol/src/base/bootstrap-address.ts";
+import type { Outcome } from "../../../protocol/src/base/outcome.ts";
+import type { NodeRun, PeerCommand } from "../actor.ts";
+import type { Cell } from "../cell.ts";
+import type { Worker } from "../worker.ts";
+import type { BulkSelf } from "./bulk-stream.ts";
+import { acceptBulk, dialBulk } from "./bulk-stream.ts";
+import { PEER_MESSAGE_BYTES_MAX } from "./message-codec.ts";
+import { PeerLane } from "./lane.ts";
 import type {
   Connection,
   ConnectionEvents,
@@ -21,8 +21,8 @@ import type {
   PeerStream,
   PeerStreamEvents,
   SocketAddress,
-} from "./ports.ts";
-import type { WorkerTraffic } from "./vitals.ts";
+  WorkerTraffic,
+} from "../ports.ts";
 
 /** Number of refusals remembered, to avoid logging them again. */
 const REFUSED_MAX = 100;
@@ -74,8 +74,8 @@ export class PeerLinks {
         return this.#lanes[command.lane].dial(owner, command, command.address);
       case "forget":
         return this.#lanes[command.lane].forget(owner, command);
-      case "hear":
-        return this.#lanes[command.lane].hear(command.channel, owner);
+      case "subscribe":
+        return this.#lanes[command.lane].subscribe(command.channel, owner);
       case "send":
         return this.#lanes[command.lane].send(owner, command, [command.channel, command.message]);
     }
@@ -84,7 +84,7 @@ export class PeerLinks {
   /** Unsubscribes a stopped actor, and closes the lanes that it owned. */
   release(owner: Cell): void {
     const { control, snapshot, bulk } = this.#lanes;
-    for (const lane of [control, snapshot, bulk]) lane.hearNoMore(owner);
+    for (const lane of [control, snapshot, bulk]) lane.unsubscribe(owner);
     if (this.#joinedBulk?.owner === owner) {
       this.#joinedBulk = undefined;
       bulk.close();
@@ -104,13 +104,13 @@ export class PeerLinks {
   /**
    * Takes over a connection on a client listener that started with the bulk prefix. `rest` holds
    * the bytes after the prefix, and `isShared` means that other workers listen on the same port.
-   * Calls `letIn` once the peer has proved to be a node.
+   * Calls `onAccepted` once the peer has proved to be a node.
    */
-  bulkCame(
+  acceptBulkConnection(
     connection: Connection,
     rest: Uint8Array,
     isShared: boolean,
-    letIn: () => void,
+    onAccepted: () => void,
   ): ConnectionEvents {
     const joined = this.#joinedBulk;
     if (joined === undefined) {
@@ -119,24 +119,24 @@ export class PeerLinks {
     }
     const self = isShared ? joined.self : { ...joined.self, isWorker: () => true };
     const accepted = (hello: PeerHello, stream: PeerStream): PeerStreamEvents => {
-      letIn();
+      onAccepted();
       return this.#lanes.bulk.accepted(hello, stream);
     };
-    const doubted = (why: string): void => this.#tellRefused(connection.remote, why);
-    return acceptBulk(this.#worker.ports, connection, rest, self, accepted, doubted);
+    const onRejected = (why: string): void => this.#logRefused(connection.remote, why);
+    return acceptBulk(this.#worker.ports, connection, rest, self, accepted, onRejected);
   }
 
   /** Logs each host and reason once, since a refused peer keeps retrying. */
-  #tellRefused({ host, port }: SocketAddress, reason: string): void {
-    const told = `${host} ${reason}`;
-    if (this.#refused.has(told)) return;
+  #logRefused({ host, port }: SocketAddress, reason: string): void {
+    const key = `${host} ${reason}`;
+    if (this.#refused.has(key)) return;
     if (this.#refused.size >= REFUSED_MAX) this.#refused.clear();
-    this.#refused.add(told);
+    this.#refused.add(key);
     const fields = { remote: bootstrapAddress({ host, port }), reason };
     this.#worker.ports.log.write("error", "refused a connection between nodes", fields);
   }
 
-  #tellRenewed(outcome: Outcome<null>): void {
+  #logRenewed(outcome: Outcome<null>): void {
     const { log } = this.#worker.ports;
     if (outcome.ok) {
       return log.write("info", "new connections between nodes use the replaced certificates", {});
@@ -160,25 +160,25 @@ export class PeerLinks {
     this.#joinedBulk = { owner, self };
     const isSame = (nodeId: number): boolean => before.get(nodeId) === now.get(nodeId);
     const mayStay = isSame(identity.nodeId) ? isSame : () => false;
-    this.#lanes.bulk.joinedAnew(({ nodeId }) => mayStay(nodeId));
+    this.#lanes.bulk.rejoined(({ nodeId }) => mayStay(nodeId));
   }
 
   #join(owner: Cell, identity: PeerIdentity, address: SocketAddress | null): void {
     const { ports, index: workerIndex } = this.#worker;
     const hello = { ...identity, workerIndex };
     const options = { hello, messageBytesMax: PEER_MESSAGE_BYTES_MAX };
-    const tell = (kind: string, args: unknown): void =>
-      this.#worker.enter(() => this.#worker.post.deliverCast(owner, kind, args));
+    const notify = (kind: string, args: unknown): void =>
+      this.#worker.enter(() => this.#worker.router.deliverCast(owner, kind, args));
     if (address === null) {
       this.#joined = { owner, options, close: () => {} };
       return;
     }
     const listener = ports.peers.listen(address, options, {
-      listening: (bound) => tell("peersListening", { address: bound }),
-      failed: (fault) => tell("peersFailed", { fault }),
+      listening: (bound) => notify("peersListening", { address: bound }),
+      failed: (fault) => notify("peersFailed", { fault }),
       accepted: (theirs, stream) => this.#lanes[theirs.lane].accepted(theirs, stream),
-      refused: (remote, reason) => this.#tellRefused(remote, reason),
-      renewed: (outcome) => this.#tellRenewed(outcome),
+      refused: (remote, reason) => this.#logRefused(remote, reason),
+      renewed: (outcome) => this.#logRenewed(outcome),
     });
     this.#joined = { owner, options, close: () => listener.close(() => {}) };
   }

@@ -12,38 +12,38 @@ import { mustFollow } from "./path-order.ts";
 
 const RETRY_MS = 50;
 const ROOM_WITHIN_MS = 10_000;
-const TOLD_EVERY_MS = 60_000;
+const WARN_EVERY_MS = 60_000;
 
 /** Faults that don't indicate a bad disk, and clear up when other work releases resources. */
 const shortages: ReadonlySet<FaultCode> = new Set(["EMFILE", "EAGAIN"]);
 const takesRoom: ReadonlySet<DiskOperation> = new Set(["create", "write", "makeDirectory"]);
 
 type Done = (outcome: Outcome<unknown>) => void;
-type Waiting = {
+type PendingRequest = {
   readonly request: DiskRequest;
   readonly done: Done;
   readonly sinceMs: number;
   /** The last fault. Undefined if the request is only waiting for an earlier one. */
   fault: FaultCode | undefined;
-  isUnderWay: boolean;
+  isInFlight: boolean;
 };
 type Ports = { readonly disk: Disk; readonly clock: Clock; readonly log: Logger };
 
-export function patientDisk(ports: Ports): Disk {
+export function retryingDisk(ports: Ports): Disk {
   const { buffers } = ports.disk;
-  const patience = new Patience(ports);
+  const retrier = new DiskRetrier(ports);
   return {
-    submit: (request, done) => patience.submit(request, done),
+    submit: (request, done) => retrier.submit(request, done),
     ...(buffers === undefined ? {} : { buffers }),
   };
 }
 
-export class Patience {
+export class DiskRetrier {
   readonly #ports: Ports;
   /** In submission order. */
-  #waiting: Waiting[] = [];
+  #waiting: PendingRequest[] = [];
   #isTimerRunning = false;
-  #toldMs = -Infinity;
+  #warnedMs = -Infinity;
 
   constructor(ports: Ports) {
     this.#ports = ports;
@@ -55,23 +55,23 @@ export class Patience {
       return undefined;
     }
     const outcome = this.#ports.disk.submit(request, (late) => {
-      if (late.ok || !this.mayPass(request, late)) done(late);
+      if (late.ok || !this.isTransient(request, late)) done(late);
       else this.#wait(request, done, late);
     });
-    if (outcome === undefined || outcome.ok || !this.mayPass(request, outcome)) return outcome;
+    if (outcome === undefined || outcome.ok || !this.isTransient(request, outcome)) return outcome;
     this.#wait(request, done, outcome);
     return undefined;
   }
 
-  mayPass({ operation }: DiskRequest, { fault }: Fault, waitedMs = 0): boolean {
+  isTransient({ operation }: DiskRequest, { fault }: Fault, waitedMs = 0): boolean {
     if (shortages.has(fault)) return true;
     return fault === "ENOSPC" && !takesRoom.has(operation) && waitedMs < ROOM_WITHIN_MS;
   }
 
   #wait(request: DiskRequest, done: Done, fault: Fault | undefined): void {
     const sinceMs = this.#ports.clock.monotonicMs();
-    this.#waiting.push({ request, done, sinceMs, fault: fault?.fault, isUnderWay: false });
-    if (fault !== undefined) this.#tell(fault, sinceMs);
+    this.#waiting.push({ request, done, sinceMs, fault: fault?.fault, isInFlight: false });
+    if (fault !== undefined) this.#warn(fault, sinceMs);
     this.#tryLater();
   }
 
@@ -92,39 +92,39 @@ export class Patience {
   #tryAll(when: "again" | "at once"): void {
     const short = new Set<FaultCode>();
     for (const each of [...this.#waiting]) {
-      if (each.isUnderWay) continue;
+      if (each.isInFlight) continue;
       if (each.fault !== undefined && (when === "at once" || short.has(each.fault))) continue;
       const before = this.#waiting.slice(0, this.#waiting.indexOf(each));
       if (mustFollow(each.request, before)) continue;
       this.#tryOne(each);
-      if (!each.isUnderWay && each.fault !== undefined) short.add(each.fault);
+      if (!each.isInFlight && each.fault !== undefined) short.add(each.fault);
     }
   }
 
-  #tryOne(each: Waiting): void {
-    each.isUnderWay = true;
+  #tryOne(each: PendingRequest): void {
+    each.isInFlight = true;
     const outcome = this.#ports.disk.submit(each.request, (late) => {
-      this.#heard(each, late);
+      this.#onOutcome(each, late);
       this.#tryAll("at once");
     });
-    if (outcome !== undefined) this.#heard(each, outcome);
+    if (outcome !== undefined) this.#onOutcome(each, outcome);
   }
 
-  #heard(each: Waiting, outcome: Outcome<unknown>): void {
-    each.isUnderWay = false;
+  #onOutcome(each: PendingRequest, outcome: Outcome<unknown>): void {
+    each.isInFlight = false;
     const waitedMs = this.#ports.clock.monotonicMs() - each.sinceMs;
-    if (!outcome.ok && this.mayPass(each.request, outcome, waitedMs)) {
+    if (!outcome.ok && this.isTransient(each.request, outcome, waitedMs)) {
       each.fault = outcome.fault;
-      return this.#tell(outcome, each.sinceMs + waitedMs);
+      return this.#warn(outcome, each.sinceMs + waitedMs);
     }
     each.fault = undefined;
     this.#waiting.splice(this.#waiting.indexOf(each), 1);
     each.done(outcome);
   }
 
-  #tell({ fault, detail }: Fault, nowMs: number): void {
-    if (nowMs - this.#toldMs < TOLD_EVERY_MS) return;
-    this.#toldMs = nowMs;
+  #warn({ fault, detail }: Fault, nowMs: number): void {
+    if (nowMs - this.#warnedMs < WARN_EVERY_MS) return;
+    this.#warnedMs = nowMs;
     const remedy =
       fault === "EMFILE"
         ? "raise the limit on open files (ulimit -n, LimitNOFILE), or reduce the number of connections"
