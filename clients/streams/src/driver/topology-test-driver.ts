@@ -280,7 +280,7 @@ export class TopologyTestDriver {
     throw new RangeError(`the topology has no store named ${name}; it has ${names}`);
   }
 
-  /** Closes all processors. */
+  /** Closes the processors, except those of global stores. */
   close(): void {
     this.#task.close();
   }
