@@ -1,7 +1,7 @@
-// Tracks a client's use of one quota as a single timestamp: the time at which everything used so far
-// is paid off at the quota's rate. A timestamp in the future is debt. A timestamp in the past is
-// credit, capped at one burst (the windows that Kafka averages over). Long-term use therefore matches
-// the limit, whatever the request sizes are.
+// Tracks a client's use of one quota as a single timestamp: the time at which everything used so
+// far is paid off at the quota's rate. A timestamp in the future is debt. A timestamp in the past
+// is credit, capped at one burst (the windows that Kafka averages over). Long-term use therefore
+// matches the limit, whatever the request sizes are.
 //
 // Hot.
 

@@ -27,7 +27,7 @@ import { nameOf } from "./reading.ts";
 const NAMES_MAX = 10_000;
 
 /**
- * Errors that don't count as failed requests, because they just redirect or correct the client
+ * Errors that aren't counted as failures, because they just redirect or correct the client
  * (`ReplicaManager.appendToLocalLog`, `readFromLog`).
  */
 const expectedOfProduce: ReadonlySet<ErrorCode> = new Set([

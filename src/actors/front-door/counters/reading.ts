@@ -52,7 +52,7 @@ export class ApiCounts {
     return new Histogram(this.#histogram("requestBytes"));
   }
 
-  /** Throttle time in microseconds. Requests that weren't throttled count as 0. */
+  /** Throttle time in microseconds. Requests that weren't throttled are included as 0. */
   get throttled(): Histogram {
     const cells = this.#histogram("throttledUs");
     cells[ZEROS_AT]! += this.requestBytes.count - new Histogram(cells).count;
@@ -60,7 +60,7 @@ export class ApiCounts {
   }
 
   /**
-   * Request time in microseconds. Requests that didn't wait count as 0 queue time and remote time.
+   * Request time in microseconds. Requests that didn't wait have a queue and remote time of 0.
    */
   time(part: "totalUs" | "queueUs" | "remoteUs" | "localUs"): Histogram {
     const cells = this.#histogram(part);

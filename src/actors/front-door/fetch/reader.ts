@@ -129,7 +129,7 @@ export class FetchReader {
 
   /**
    * Only whole batches are returned, so a partition rarely fills its limit exactly. If it has more
-   * records, it counts as full (`DelayedFetch.tryComplete`).
+   * records, it's treated as full (`DelayedFetch.tryComplete`).
    */
   get #bytesLeftOut(): number {
     let sum = 0;

@@ -87,7 +87,7 @@ export class FetchPartition implements Linked<FetchPartition> {
     this.#fetchableEnd = offset;
   }
 
-  /** Whether an incremental response must include it (`CachedPartition.maybeUpdateResponseData`). */
+  /** Whether an incremental response must include the reply, as in Kafka's `CachedPartition`. */
   hasNews(reply: FetchReply): boolean {
     return (
       reply.records.length > 0 ||

@@ -1,7 +1,7 @@
 // The SASL login of one connection (Kafka's `SaslServerAuthenticator`). Each phase accepts:
 //
 //   handshake      any number of ApiVersions, then a SaslHandshake that selects the mechanism
-//   tokens         SaslAuthenticate until the login succeeds or fails; raw tokens after handshake v0
+//   tokens         SaslAuthenticate (raw tokens after handshake v0) until success or failure
 //   authenticated  all requests; SaslHandshake only if the session can expire (KIP-368)
 //   refused        nothing
 
