@@ -189,7 +189,7 @@ export class FakeBroker {
         return done(this.listOffsets(body as ListOffsetsRequest, errorCode));
       default: {
         const other = this.others.get(api.name);
-        if (other === undefined) throw new Error(`the fake broker knows no ${api.name}`);
+        if (other === undefined) throw new Error(`the fake broker doesn't implement ${api.name}`);
         return done(other(body as never, errorCode ?? ErrorCode.NONE, version));
       }
     }

@@ -26,7 +26,7 @@ describe("headers", () => {
     assert.equal(requestHeaderVersion(17, 1), 1, "SaslHandshake is never flexible");
     assert.equal(requestHeaderVersion(47, 0), 1, "nor is OffsetDelete");
     assert.equal(requestHeaderVersion(18, 3), 2);
-    assert.equal(requestHeaderVersion(18, 77), 2, "the version of a client yet to come");
+    assert.equal(requestHeaderVersion(18, 77), 2, "a version from a future client");
     assert.equal(requestHeaderVersion(4, 0), undefined);
     assert.equal(responseHeaderVersion(0, 9), 1);
     assert.equal(responseHeaderVersion(0, 8), 0);

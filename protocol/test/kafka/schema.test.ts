@@ -149,7 +149,7 @@ describe("a declared message", () => {
   it("rejects a field that the version lacks, unless it's ignorable", () => {
     const reason = "Sample v0 count: is set, but version 0 has no such field";
     assert.equal(refusal(0, { ...plain, count: 8 }), reason);
-    assert.equal(refusal(0, { ...plain, count: 7 }), "taken", "the fallback says nothing");
+    assert.equal(refusal(0, { ...plain, count: 7 }), "taken", "setting the fallback is allowed");
     assert.equal(refusal(0, { ...plain, note: "gone" }), "taken", "ignorable");
     assert.match(refusal(1, { ...plain, leader: { epoch: 3 } }), /^Sample v1 leader: is set/);
     assert.match(refusal(2, { ...plain, cursor: { at: 1 } }), /^Sample v2 cursor: is set/);

@@ -260,7 +260,7 @@ describe("run", () => {
         busy -= 1;
       },
     });
-    await until("all of it", () => seen.flat().length === 60);
+    await until("all committed records", () => seen.flat().length === 60);
     assert.deepEqual(seen, [numbers(20), numbers(20), numbers(20)]);
     assert.equal(most, 3);
   });
@@ -301,7 +301,7 @@ describe("a slow handler", () => {
       },
     });
     for (; sent < 50; sent++) await sendAll(topic, [`${sent}`]);
-    await until("all of it", () => sizes.reduce((sum, size) => sum + size, 0) === 50);
+    await until("all committed records", () => sizes.reduce((sum, size) => sum + size, 0) === 50);
     assert.ok(sizes.length < 15, `in ${sizes.length} batches: ${sizes.join()}`);
   });
 });
@@ -346,7 +346,7 @@ describe("assign", () => {
       consumer.assign([{ topic, partition: 1, ...(offset === undefined ? {} : { offset }) }]);
       const values: string[] = [];
       await consumer.run({ eachMessage: ({ message }) => void values.push(String(message.value)) });
-      await until("all of it", () => values.length >= count);
+      await until("all committed records", () => values.length >= count);
       return values;
     };
     assert.deepEqual(await readFrom(3, 2), ["3", "4"]);
@@ -450,7 +450,7 @@ for (const protocol of ["classic", "consumer"] as const) {
       assert.deepEqual(events, ["first gives 2"]);
       await first.disconnect();
       await sending;
-      await until("all of it", () => values.length >= 2_000);
+      await until("all committed records", () => values.length >= 2_000);
       await second.disconnect();
       assert.deepEqual(
         values

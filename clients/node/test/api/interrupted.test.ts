@@ -141,7 +141,7 @@ describe("a failing listener", () => {
     const later = () => Promise.reject(new Error("later"));
     consumer.on("consumer.commit_offsets", later as () => void);
     await consumer.run({ eachMessage: () => {} });
-    await until("all of it", async () => (await committed(topic)) === 10);
+    await until("all committed records", async () => (await committed(topic)) === 10);
     await consumer.disconnect();
     assert.match(logged.join(), /a listener for consumer.end_batch_process failed: .*at once/);
     assert.match(logged.join(), /a listener for consumer.commit_offsets failed: .*later/);

@@ -48,13 +48,13 @@ async function committedTexts(topic: string): Promise<(string | null)[]> {
 
 /** Waits first, because transaction markers reach the partitions shortly after the commit. */
 async function assertCommitted(topic: string, expected: readonly string[]): Promise<void> {
-  await until("all of it", async () => (await committedTexts(topic)).length >= expected.length);
+  await until("all committed records", async () => (await committedTexts(topic)).length >= expected.length);
   assert.deepEqual(await committedTexts(topic), expected);
 }
 
 async function refused(sent: Promise<unknown>): Promise<ClientError> {
   const reason = await sent.then(
-    () => assert.fail("it was taken"),
+    () => assert.fail("it was accepted"),
     (error: unknown) => error,
   );
   assert.ok(reason instanceof ClientError, String(reason));

@@ -94,7 +94,7 @@ function judgedAlike(bytes: Uint8Array): void {
   const inflated = b.recordBytesOf(bytes, 0, INFLATED_BYTES_MAX);
   assert(inflated.ok);
   const expected = readAll(inflated.value, b.recordCountOf(bytes));
-  assert.equal(expected?.length, check.recordCount, "the plain reading refuses it");
+  assert.equal(expected?.length, check.recordCount, "the reference implementation rejects it");
   assert.equal([...b.recordsOf(bytes)].length, check.recordCount);
 }
 

@@ -63,7 +63,7 @@ export function framesSubject(): Subject {
         return { outcome: value === undefined ? "unknown" : "value", value };
       } catch (error) {
         if (!(error instanceof WireError)) throw error;
-        if (error.where === "") throw new Error("the error names no place", { cause: error });
+        if (error.where === "") throw new Error("the error has no location", { cause: error });
         return { outcome: "WireError" };
       }
     },

@@ -16,7 +16,7 @@ const seed = Number(process.env["SEED"] ?? Math.trunc(Math.random() * 2 ** 31));
 const findings: Record<PlantName, RegExp> = {
   preallocates: /^it allocates/,
   // Either reads past the end or disagrees with the walker.
-  trusts: /^(RangeError: .+|AssertionError .+: the walker took it)\n +at /,
+  trusts: /^(RangeError: .+|AssertionError .+: the walker accepted it)\n +at /,
   waits: /^no answer for 3000 ms/,
 };
 

@@ -78,12 +78,12 @@ function agreement({ what, bytes }: Input, outcome: Outcome<Value>): void {
   // Number mode may reject more inputs than bigint mode, but never fewer.
   const inNumbers = outcomeOf(() => message.at(version).decode(new Reader(bytes)));
   if ("error" in outcome) {
-    assert("error" in walked, "the walker took it");
-    assert("error" in inNumbers, "the number mode took it");
+    assert("error" in walked, "the walker accepted it");
+    assert("error" in inNumbers, "the number mode accepted it");
     assert(outcome.error.where.startsWith(`${what} `), outcome.error.message);
     return;
   }
-  assert("value" in walked, "the walker refused it");
+  assert("value" in walked, "the walker rejected it");
   assert.deepEqual(outcome.value, walked.value);
   // Encoding normalizes padded varints, so compare from the second round trip.
   const once = encoded(codec, outcome.value);

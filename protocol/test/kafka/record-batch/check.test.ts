@@ -32,7 +32,7 @@ function bent(bend: (bytes: Uint8Array) => void, options: BatchOptions = {}): Ui
 
 function refusalOf(batch: Uint8Array, rules: ProduceRules = rulesOf()) {
   const check = b.checkProducedBatch(batch, rules);
-  assert.equal(check.ok, false, "it was taken");
+  assert.equal(check.ok, false, "it was accepted");
   return check as b.BatchRefusal;
 }
 
