@@ -75,6 +75,7 @@ export type Field<T, D = T, O extends boolean = boolean> = {
 };
 
 // The schema compiler is the only place where types are erased.
+// eslint-disable-next-line typescript/no-explicit-any
 export type AnyField = Field<any, any, any>;
 export type Shape = { readonly [name: string]: AnyField };
 

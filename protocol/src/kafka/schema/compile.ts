@@ -56,6 +56,7 @@ function generate(
 function compile(shape: Shape, target: Target, trace?: Trace): Compiled {
   const { source, fallbacks } = generate(shape, target, trace !== undefined);
   // Safe, because the source is built only from our own declarations.
+  // eslint-disable-next-line typescript/no-implied-eval
   const build = new Function("h", "d", "t", source) as (
     h: typeof support,
     d: unknown[],

@@ -14,6 +14,7 @@ export function errorCounter(shape: Shape): ErrorCounter {
   let compiled: ErrorCounter | undefined;
   return (response, counts, at) => {
     // Safe, because the source is built only from our own declarations.
+    // eslint-disable-next-line typescript/no-implied-eval
     compiled ??= new Function("v0", "counts", "at", statements(shape, 0)) as ErrorCounter;
     compiled(response, counts, at);
   };
