@@ -98,7 +98,7 @@ export class ClassicMembership extends MemberBase<ClassicOptions> implements Mem
   refreshed(): void {
     if (this.identity.generationId === NOT_IN_GROUP) return this.advance();
     if (!isSameList(this.subscription(), this.joinedTopics)) this.rejoin("subscription changed");
-    else if (this.leader.sawChange()) this.rejoin("topic metadata changed");
+    else if (this.leader.sawChange()) this.rejoin("partitions of a topic changed");
   }
 
   confirm(): void {
@@ -110,7 +110,7 @@ export class ClassicMembership extends MemberBase<ClassicOptions> implements Mem
     // supersedes it.
     const isCurrent = by.generationId === this.identity.generationId;
     if (!isCurrent || this.waitsFor === "coordinator" || this.isOver) return;
-    if (errorCode === ErrorCode.REBALANCE_IN_PROGRESS) this.rejoin("the group is rebalancing");
+    if (errorCode === ErrorCode.REBALANCE_IN_PROGRESS) this.rejoin("group is rebalancing");
     else if (memberExpelled.has(errorCode) || errorCode === ErrorCode.FENCED_INSTANCE_ID) {
       this.memberRefused(errorCode);
     }
@@ -177,7 +177,7 @@ export class ClassicMembership extends MemberBase<ClassicOptions> implements Mem
     const taken = [...this.owned].filter(([key]) => !assigned.has(key));
     if (taken.length > 0) {
       // These partitions can't be reassigned until we rejoin without them.
-      this.rejoinReason ??= "partitions were revoked";
+      this.rejoinReason ??= "revoked moved partitions";
       return this.release(
         taken.map(([, partition]) => partition),
         "revoked",
@@ -257,7 +257,7 @@ export class ClassicMembership extends MemberBase<ClassicOptions> implements Mem
       if (turn !== this.turn) return;
       if (outcome.ok) return this.sync(answer, outcome.value, turn);
       if (outcome.fault === "refused") return this.fail("refused", outcome.detail);
-      this.rejoinReason ??= "the leader could not fetch topic metadata";
+      this.rejoinReason ??= "leader failed to refresh topic metadata";
       this.retryLater();
     });
   }
@@ -273,7 +273,7 @@ export class ClassicMembership extends MemberBase<ClassicOptions> implements Mem
     const askedAtMs = this.cluster.ports.clock.monotonicMs();
     this.ask(syncApi, body, { turn, withinMs: 0 }, ({ errorCode, assignment }) => {
       if (errorCode !== ErrorCode.NONE) {
-        this.rejoinReason ??= "SyncGroup failed";
+        this.rejoinReason ??= "SyncGroup was denied";
         return this.refused(errorCode);
       }
       const read = readAssignment(assignment);
@@ -310,7 +310,7 @@ export class ClassicMembership extends MemberBase<ClassicOptions> implements Mem
       if (outcome.ok) return onResponse(outcome.value);
       if (isForbidden(outcome)) return this.fail(outcome.detail, "not allowed to join this group");
       if (isUnsupported(outcome)) return this.fail("UNSUPPORTED_VERSION", outcome.detail);
-      this.rejoinReason ??= "no response from the coordinator";
+      this.rejoinReason ??= "no answer from the coordinator";
       this.retryLater();
     };
     this.link.call(api, body, done, { timeoutMs, parked: true });
@@ -335,7 +335,7 @@ export class ClassicMembership extends MemberBase<ClassicOptions> implements Mem
 
   private heartbeatRefused(errorCode: number): void {
     if (coordinatorMoved.has(errorCode)) this.link.forget();
-    if (errorCode === ErrorCode.REBALANCE_IN_PROGRESS) this.rejoin("the group is rebalancing");
+    if (errorCode === ErrorCode.REBALANCE_IN_PROGRESS) this.rejoin("group is rebalancing");
     else this.memberRefused(errorCode);
   }
 

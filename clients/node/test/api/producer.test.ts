@@ -48,7 +48,10 @@ async function committedTexts(topic: string): Promise<(string | null)[]> {
 
 /** Waits first, because transaction markers reach the partitions shortly after the commit. */
 async function assertCommitted(topic: string, expected: readonly string[]): Promise<void> {
-  await until("all committed records", async () => (await committedTexts(topic)).length >= expected.length);
+  await until(
+    "all committed records",
+    async () => (await committedTexts(topic)).length >= expected.length,
+  );
   assert.deepEqual(await committedTexts(topic), expected);
 }
 
