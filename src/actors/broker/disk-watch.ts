@@ -1,131 +1,136 @@
-// Watches this worker's data directories for a disk that is full, hangs or has disappeared, and reports to the controller of
-// this node, so that replicas on other nodes lead meanwhile (ADR 0028). A node without others has no use for that.
+// Detects data directories that are full, hung or gone. It reports them to this node's controller, so that replicas
+// on other nodes can lead in the meantime (ADR 0028). It's off for a node that runs alone.
 //
-// A disk hangs when a partition has waited for it for a while without any progress. A slow sync that no record waits for
-// doesn't count.
+// A disk is hung when a partition has waited on it for a while without progress. A slow sync that no record is
+// waiting for doesn't make it hung.
 
 import type { Routine } from "../../runtime/routine.ts";
 import { tryDisk } from "../../runtime/routine.ts";
 import { hasRoomAgain } from "../../storage/data-directory/disk-reserve.ts";
 import { META_PROPERTIES_FILE } from "../../storage/data-directory/meta-properties.ts";
 import { controllerRef } from "../controller/messages.ts";
-import { directoryAt, failDirectory, suspectDirectory } from "./directories.ts";
-import type { BrokerState, LogDirectory, OwnPartition } from "./state.ts";
+import type { BrokerContext } from "./context.ts";
+import type { DataDirectories, DataDirectory } from "./directories.ts";
+import type { LocalPartition, Partitions } from "./partitions.ts";
 
-const LOOK_EVERY_MS = 500;
-/** Well above a stall of one second, which healthy disks have now and then. */
-const HANGS_AFTER_MS = 2_500;
+const CHECK_INTERVAL_MS = 500;
+/** Well above the one-second stalls that healthy disks sometimes have. */
+const HUNG_AFTER_MS = 2_500;
 
-type Wait = { readonly progress: number; readonly sinceMs: number };
+/** `progress` hasn't changed since `sinceMs`. */
+type Stall = { readonly progress: number; readonly sinceMs: number };
 
 export class DiskWatch {
-  readonly #b: BrokerState;
-  readonly #full = new Set<LogDirectory>();
-  readonly #checking = new Set<LogDirectory>();
-  #hanging: ReadonlySet<LogDirectory> = new Set();
-  #waits = new Map<OwnPartition, Wait>();
-  /** Since when the worker has been applying the same metadata change. */
-  #following: Wait | undefined;
-  /** A metadata change waits for a disk that hangs, so the worker learns of no later one. */
+  readonly #context: BrokerContext;
+  readonly #directories: DataDirectories;
+  readonly #partitions: Partitions;
+  readonly #full = new Set<DataDirectory>();
+  readonly #inspecting = new Set<DataDirectory>();
+  #hung: ReadonlySet<DataDirectory> = new Set();
+  #stalls = new Map<LocalPartition, Stall>();
+  #updateStall: Stall | undefined;
+  /** True if a metadata update is stuck on a hung disk, which blocks all later updates. */
   #isBehind = false;
 
-  constructor(b: BrokerState) {
-    this.#b = b;
+  constructor(context: BrokerContext, directories: DataDirectories, partitions: Partitions) {
+    this.#context = context;
+    this.#directories = directories;
+    this.#partitions = partitions;
   }
 
-  get #hasOthers(): boolean {
-    return this.#b.settings.config.quorum.listen !== null;
+  get #isEnabled(): boolean {
+    return this.#context.settings.config.quorum.listen !== null;
   }
 
-  look(): void {
-    const { out, draining, directories } = this.#b;
-    if (!this.#hasOthers || draining) return;
-    out.startTimer("disks", LOOK_EVERY_MS, "disksDue", {});
-    this.#lookForHangs();
+  /** Checks every directory, and schedules the next check. */
+  check(): void {
+    const { out, isDraining } = this.#context;
+    if (!this.#isEnabled || isDraining) return;
+    out.startTimer("disks", CHECK_INTERVAL_MS, "disksDue", {});
+    this.#detectHangs();
     this.#report();
-    for (const directory of directories) {
+    for (const directory of this.#directories.all) {
       if (directory.failure !== undefined) this.#full.delete(directory);
-      else if (!this.#checking.has(directory)) out.run(this.#check(directory));
+      else if (!this.#inspecting.has(directory)) out.run(this.#inspect(directory));
     }
   }
 
-  /** A record didn't fit. */
-  noRoom(path: string): void {
-    const directory = directoryAt(this.#b, path);
-    if (directory === undefined || !this.#hasOthers || this.#full.has(directory)) return;
+  markFull(path: string): void {
+    const directory = this.#directories.at(path);
+    if (directory === undefined || !this.#isEnabled || this.#full.has(directory)) return;
     this.#full.add(directory);
-    const event =
+    const message =
       "no space left on the disk: other replicas lead its partitions until there is room";
-    this.#b.out.log("warn", event, { directory: path });
+    this.#context.out.log("warn", message, { directory: path });
     this.#report();
   }
 
   #report(): void {
-    const { out } = this.#b;
-    const { workerIndex } = out;
-    const blocked = [...this.#full, ...this.#hanging].map(({ directoryId }) => directoryId);
-    out.tell(controllerRef(), "directoriesSeen", {
-      workerIndex,
-      blocked,
-      isBehind: this.#isBehind,
-    });
+    const { out } = this.#context;
+    const blocked = [...this.#full, ...this.#hung].map(({ directoryId }) => directoryId);
+    const args = { workerIndex: out.workerIndex, blocked, isBehind: this.#isBehind };
+    out.tell(controllerRef(), "directoriesSeen", args);
   }
 
-  #lookForHangs(): void {
-    const { partitions, environment, queue, image, settings } = this.#b;
+  #detectHangs(): void {
+    const { environment, updateQueue, image, settings } = this.#context;
     const nowMs = environment.monotonicMs();
     const isServing = image?.brokers().get(settings.nodeId)?.fenced === false;
-    const waits = new Map<OwnPartition, Wait>();
-    const hanging = new Set<LogDirectory>();
-    for (const own of partitions.values()) {
-      const progress = own.gauge.partition?.diskProgress();
-      // Recovering a log at the start takes its time.
-      if (progress === undefined || own.home === undefined || !(own.isOpen || isServing)) continue;
-      const wait = continued(this.#waits.get(own), progress, nowMs);
-      waits.set(own, wait);
-      if (nowMs - wait.sinceMs >= HANGS_AFTER_MS) hanging.add(own.home);
+    const stalls = new Map<LocalPartition, Stall>();
+    const hung = new Set<DataDirectory>();
+    for (const partition of this.#partitions.values()) {
+      const { gauge, dataDirectory, isOpen } = partition;
+      const progress = gauge.partition?.diskProgress();
+      if (progress === undefined || dataDirectory === undefined) continue;
+      // Recovering a log at startup can legitimately take long.
+      if (!isOpen && !isServing) continue;
+      const stall = extend(this.#stalls.get(partition), progress, nowMs);
+      stalls.set(partition, stall);
+      if (nowMs - stall.sinceMs >= HUNG_AFTER_MS) hung.add(dataDirectory);
     }
-    this.#waits = waits;
-    this.#following = queue.isBusy ? continued(this.#following, queue.finished, nowMs) : undefined;
-    const followedMs = nowMs - (this.#following?.sinceMs ?? nowMs);
-    this.#isBehind = hanging.size > 0 && followedMs >= HANGS_AFTER_MS;
-    for (const directory of this.#b.directories) {
-      const hangs = hanging.has(directory);
-      if (hangs !== this.#hanging.has(directory)) this.#changed(directory, hangs);
+    this.#stalls = stalls;
+    const { isBusy, finished } = updateQueue;
+    this.#updateStall = isBusy ? extend(this.#updateStall, finished, nowMs) : undefined;
+    const updateMs = nowMs - (this.#updateStall?.sinceMs ?? nowMs);
+    this.#isBehind = hung.size > 0 && updateMs >= HUNG_AFTER_MS;
+    for (const directory of this.#directories.all) {
+      const hangs = hung.has(directory);
+      if (hangs !== this.#hung.has(directory)) this.#announce(directory, hangs);
     }
-    this.#hanging = hanging;
+    this.#hung = hung;
   }
 
-  #changed(directory: LogDirectory, hangs: boolean): void {
-    const { out, partitions } = this.#b;
+  #announce(directory: DataDirectory, hangs: boolean): void {
+    const { out } = this.#context;
     const fields = { directory: directory.path };
     if (hangs)
       out.log("warn", "a disk hangs: other replicas lead its partitions meanwhile", fields);
     else out.log("info", "a disk that hung responds again", fields);
-    for (const { home, ref } of partitions.values()) {
-      if (home === directory) out.tell(ref, "diskHangs", { hangs });
-    }
+    for (const { ref } of this.#partitions.inDirectory(directory))
+      out.tell(ref, "diskHangs", { hangs });
   }
 
-  /** Writes to open files succeed even after their directory was deleted or unmounted, so one worker looks it up by name. */
-  *#check(directory: LogDirectory): Routine<void> {
-    const b = this.#b;
+  *#inspect(directory: DataDirectory): Routine<void> {
     const { path } = directory;
-    this.#checking.add(directory);
-    if (b.out.workerIndex === 0) {
+    this.#inspecting.add(directory);
+    // Writes to open files still succeed after their directory is deleted or unmounted, so look up a file by name.
+    if (this.#context.out.workerIndex === 0) {
       const found = yield* tryDisk("bootId", { path: `${path}/${META_PROPERTIES_FILE}` });
       if (!found.ok && found.fault === "ENOENT") {
-        failDirectory(b, directory, "the directory was deleted or unmounted while the node ran");
-      } else if (!found.ok) suspectDirectory(b, path);
+        this.#directories.fail(
+          directory,
+          "the directory was deleted or unmounted while the node ran",
+        );
+      } else if (!found.ok) this.#directories.probe(path);
     }
     if (this.#full.has(directory)) {
       const space = yield* tryDisk("space", { path });
       if (space.ok && hasRoomAgain(space.value)) this.#full.delete(directory);
     }
-    this.#checking.delete(directory);
+    this.#inspecting.delete(directory);
   }
 }
 
-function continued(wait: Wait | undefined, progress: number, nowMs: number): Wait {
-  return wait?.progress === progress ? wait : { progress, sinceMs: nowMs };
+function extend(stall: Stall | undefined, progress: number, nowMs: number): Stall {
+  return stall?.progress === progress ? stall : { progress, sinceMs: nowMs };
 }

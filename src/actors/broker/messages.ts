@@ -1,6 +1,5 @@
-// What a broker actor hears: the public face of actors/broker. One per worker: it follows the metadata
-// image, opens, configures, closes and removes the partitions placed on its worker, keeps the log
-// directory's checkpoints, and then lets the front door see the change.
+// Messages of the broker actor. Each worker has one. It applies metadata updates, manages the
+// partitions and coordinators on its worker, and maintains the checkpoint files.
 
 import type { Outcome } from "../../../protocol/src/base/outcome.ts";
 import type { BrokerSettings } from "../../config/broker-config.ts";
@@ -25,44 +24,48 @@ export type BrokerActorSettings = {
   readonly directories: readonly LogDirectoryFacts[];
 };
 
-/** What the checkpoint files say of one partition directory (`<topic>-<index>`). */
+/** The checkpointed offsets of one partition directory (`<topic>-<index>`). */
 export type DirectoryCheckpoint = PartitionCheckpoint & { readonly directory: string };
 
 export type LogDirectoryDescription = {
   readonly path: string;
   readonly failed: boolean;
-  /** -1: not known. */
+  /** -1 if unknown. */
   readonly totalBytes: number;
   readonly freeBytes: number;
 };
 
-/** By the metadata that this worker has followed; -1: nobody leads it. */
+/**
+ * A partition's leader according to this worker's metadata. `leaderId` is -1 if there's no leader.
+ */
 export type PlaceOfPartition = { readonly topicId: string; readonly leaderId: number };
 
 export type Drained = {
-  /** Data directories in which not all went well. */
+  /** Data directories that have failed, or in which a log or checkpoint wasn't closed cleanly. */
   readonly notClean: readonly string[];
-  /** What there was no time for: partitions that are not closed, and writing the checkpoints. */
+  /**
+   * Steps that didn't fit in the time: one per open partition, plus one for writing the
+   * checkpoints.
+   */
   readonly left: number;
 };
 
-/** Whether clients should come to this broker, as a worker sees it. */
+/** One worker's input to the readiness check. */
 export type BrokerHealth = {
   readonly isFenced: boolean;
   readonly replicas: number;
-  /** Those that are not in sync. */
+  /** Replicas that aren't in sync. */
   readonly behind: number;
-  /** Those whose data directory has failed or is missing. */
+  /** Replicas whose data directory has failed or is missing. */
   readonly offline: number;
-  /** Data directories that have failed. */
   readonly failedDirectories: readonly string[];
 };
 
 export type Inventory = {
-  /** Topic id and index of the partitions whose groups are coordinated here. */
+  /** Partitions of `__consumer_offsets` whose coordinator runs on this worker. */
   readonly coordinators: readonly (readonly [topicId: string, index: number])[];
   readonly brokers: readonly KnownBroker[];
-  /** Of partitions that are led here, since the worker began. */
+  /** Totals since the worker started, for the partitions that it leads. */
   readonly isrShrinks: number;
   readonly isrExpands: number;
   readonly isrRefusals: number;
@@ -72,12 +75,18 @@ export type Inventory = {
 };
 
 export type BrokerProtocol = {
-  /** The whole image; `workerApplied` goes to the controller when the worker has followed it. */
+  /**
+   * Replaces the whole image. The broker sends `workerApplied` to the controller once it has
+   * applied an update.
+   */
   imageReplaced: Cast<{ image: MetadataSnapshot }>;
   imageChanged: Cast<{ delta: MetadataDelta }>;
-  /** Nobody is to wait in a group any more: the front door wants to close its connections. */
+  /**
+   * Makes the coordinators answer all waiting requests, so that the front door can close its
+   * connections.
+   */
   drainCoordinators: Cast<Record<string, never>>;
-  /** Closes the partitions of the worker and writes the checkpoints; to be asked again while something is left. */
+  /** Closes the worker's partitions and writes the checkpoints. Call it again until `left` is 0. */
   drain: Call<{ withinMs: number }, Drained>;
   /** For DescribeLogDirs. */
   describeLogDirectories: Call<
@@ -86,48 +95,57 @@ export type BrokerProtocol = {
   >;
 
   health: Call<Record<string, never>, BrokerHealth>;
-  /** For the meter of this worker: what else it has than partitions ... */
+  /** For the meter: the worker's metrics that aren't per partition. */
   inventory: Call<Record<string, never>, Inventory>;
-  /** ... and these. */
+  /** For the meter: the metrics of each partition. */
   readPartitions: Call<Record<string, never>, PartitionsReading>;
 
-  /** Answered when the checkpoint files of a data directory hold what the worker's partitions know now. */
+  /**
+   * Replies once the data directory's checkpoint files have the current offsets of this worker's
+   * partitions.
+   */
   writeCheckpoints: Call<{ logDirectory: string }, Outcome<null>>;
-  /** Null for what the metadata does not have. In the order asked. */
+  /** Returns the leaders in request order, with null for an unknown partition. */
   locate: Call<
     { partitions: readonly PartitionOfTransaction[] },
     { places: readonly (PlaceOfPartition | null)[] }
   >;
-  /** A partition for which there was no room is there. */
+  /** A partition that had to wait for disk space has opened. */
   openedLate: Cast<{ key: string }>;
-  /** What a partition has proposed as its in-sync set has not come into force. */
+  /** A partition's proposal for its in-sync set was rejected or timed out. */
   isrRefused: Cast<Record<string, never>>;
-  /** A partition can write nothing any more until the node restarts. */
+  /**
+   * A replica must not be treated as in sync or eligible: it can't write until the node restarts,
+   * or it has lost records.
+   */
   replicaFailed: Cast<{ key: string }>;
-  /** A partition has found no room for records. */
+  /** A partition has run out of disk space. */
   noRoom: Cast<{ logDirectory: string }>;
-  /** A partition met a fault of its device: it may be the whole directory that has failed. */
+  /** A partition got a device error, so the whole data directory may have failed. */
   deviceFailed: Cast<{ logDirectory: string }>;
 
-  // Between the brokers of one node's workers. A data directory has one set of checkpoint files, and the
-  // broker of worker 0 writes them.
+  // Between the brokers of one node. A data directory has one set of checkpoint files, which worker
+  // 0 writes.
 
-  /** All that a worker knows of its partitions; answered when the files hold it. */
+  /**
+   * Reports the offsets of all of a worker's partitions in one data directory. Replies once they're
+   * written.
+   */
   reportCheckpoints: Call<
     { workerIndex: number; logDirectory: string; checkpoints: readonly DirectoryCheckpoint[] },
     Outcome<null>
   >;
   /**
-   * Asked before directories are made: answered when no file says anything of these names any more,
-   * so that what was true of a deleted topic is never taken for a fact about its successor.
+   * Replies once no checkpoint file mentions these directories. Call it before creating them, so
+   * that a deleted topic's offsets never apply to a new topic with the same name.
    */
   forgetCheckpoints: Call<{ logDirectory: string; directories: readonly string[] }, Outcome<null>>;
-  /** Nothing in that data directory is to be written any more. */
+  /** Another worker has taken this data directory offline. */
   directoryFailed: Cast<{ logDirectory: string; detail: string }>;
   /**
-   * Asks the worker that owned a topic id's partition to get a directory of it out of the way. `refused`
-   * while its partition is still open; `EEXIST` when it will stay so: the asker's image, of `asOf`, is the
-   * older one, and it is the asker's own topic that is gone.
+   * Asks the worker of a deleted topic's partition to rename its directory. Fails with `refused`
+   * while that partition is still open. Fails with `EEXIST` if it will stay open: the caller's
+   * image (`asOf`) is older, and the caller's own topic is the deleted one.
    */
   retireDirectory: Call<
     { logDirectory: string; directory: string; topicId: string; index: number; asOf: number },
