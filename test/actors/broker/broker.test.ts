@@ -18,7 +18,7 @@ import {
   topic,
 } from "./stage.ts";
 
-test("it tells the controller that the worker is here until it is sent an image", () => {
+test("announces the worker to the controller until an image arrives", () => {
   const { harness } = new Stage();
   assert.deepEqual(
     harness.take().map(({ message, args }) => [message, args]),
@@ -31,7 +31,7 @@ test("it tells the controller that the worker is here until it is sent an image"
   assert.equal(harness.take("workerJoined").length, 0);
 });
 
-test("partitions open before the front door sees them, and the controller hears last", () => {
+test("opens partitions, then updates the front door, then confirms to the controller", () => {
   const it = new Stage();
   it.harness.take();
   it.replaceImage(topic(FOO, "foo"), partition(FOO, 0), partition(FOO, 1));
@@ -45,7 +45,7 @@ test("partitions open before the front door sees them, and the controller hears 
   assert.deepEqual(it.heard("workerApplied")[0]?.args, { workerIndex: 0, offset: 3 });
 });
 
-test("changes that come while one is followed are followed together, and what goes, goes first", () => {
+test("applies queued updates together, with removals first", () => {
   const it = new Stage();
   it.replaceImage(topic(FOO, "foo"), partition(FOO, 0));
   it.change(topic(BAR, "bar"), partition(BAR, 0));
@@ -59,7 +59,7 @@ test("changes that come while one is followed are followed together, and what go
   );
 });
 
-test("a partition that does not open keeps nobody waiting", () => {
+test("finishes an update even if a partition fails to open", () => {
   const it = new Stage();
   it.replaceImage(topic(FOO, "foo"), partition(FOO, 0));
   it.answerAll({ opened: { ok: false, fault: "EIO", detail: "no" } });
@@ -67,7 +67,7 @@ test("a partition that does not open keeps nobody waiting", () => {
   assert.ok(it.harness.logged.some(({ event }) => event === "cannot open a partition"));
 });
 
-test("thousands of partitions are opened a bounded number at a time", () => {
+test("limits how many partitions open at a time", () => {
   const it = new Stage();
   const partitions = Array.from({ length: 1_000 }, (_, index) => partition(FOO, index));
   it.replaceImage(topic(FOO, "foo"), ...partitions);
@@ -77,7 +77,7 @@ test("thousands of partitions are opened a bounded number at a time", () => {
   assert.equal(it.heard("workerApplied").length, 1);
 });
 
-test("a changed topic config reaches its partitions, a changed broker default all of them", () => {
+test("sends a topic config to that topic's partitions, and a broker default to all", () => {
   const it = new Stage();
   it.replaceImage(topic(FOO, "foo"), partition(FOO, 0), topic(BAR, "bar"), partition(BAR, 0));
   it.answerAll();
@@ -107,7 +107,7 @@ test("a changed topic config reaches its partitions, a changed broker default al
   assert.equal(it.heard("configure").length, 2);
 });
 
-test("checkpoints are written from time to time, read at the next start, and forgotten in time", () => {
+test("writes checkpoints periodically, reads them at startup, and removes entries of deleted topics", () => {
   const it = new Stage((files) => files.makeDirectory(`${directory}/foo-0`));
   it.replaceImage(topic(FOO, "foo"), partition(FOO, 0));
   it.answerAll();
@@ -125,13 +125,13 @@ test("checkpoints are written from time to time, read at the next start, and for
   assert.equal(settings["logStartOffset"], 3);
   next.answerAll();
 
-  // The topic goes: before its directory does, the files have forgotten it.
+  // The topic's entries leave the files before its directory is removed.
   next.change({ kind: "RemoveTopicRecord", value: { topicId: FOO } });
   assert.equal(next.heard("remove").length, 1);
   assert.equal(next.checkpoint("log-start-offset-checkpoint"), "0\n0\n");
 });
 
-test("what the files say of a deleted namesake is no hint for a new topic", () => {
+test("doesn't apply the checkpoints of a deleted topic to a new one with the same name", () => {
   const it = new Stage((files) => {
     files.writeText(`${directory}/log-start-offset-checkpoint`, "0\n1\nfoo 0 500\n");
   });
@@ -141,7 +141,7 @@ test("what the files say of a deleted namesake is no hint for a new topic", () =
   assert.equal(it.checkpoint("log-start-offset-checkpoint"), "0\n0\n");
 });
 
-test("whoever asks to forget before the files have been read is answered after", () => {
+test("holds forgetCheckpoints until the files have been read", () => {
   const disk = memoryDisk();
   const files = new DiskByHand(disk);
   files.makeDirectory(directory);
@@ -160,7 +160,7 @@ test("whoever asks to forget before the files have been read is answered after",
   assert.equal(files.readText(`${directory}/log-start-offset-checkpoint`), "0\n0\n");
 });
 
-test("a damaged checkpoint is a warning", () => {
+test("logs a warning for a damaged checkpoint file", () => {
   const it = new Stage((files) => {
     files.writeText(`${directory}/recovery-point-offset-checkpoint`, "nonsense");
   });
@@ -172,7 +172,7 @@ test("a damaged checkpoint is a warning", () => {
   );
 });
 
-test("leftovers of deleted topics are removed at start", () => {
+test("removes leftovers of deleted topics at startup", () => {
   const it = new Stage((files) => {
     files.makeDirectory(`${directory}/old-0.abc-delete`);
     files.writeText(`${directory}/old-0.abc-delete/00000000000000000000.log`, "bytes");
@@ -180,7 +180,7 @@ test("leftovers of deleted topics are removed at start", () => {
   assert.deepEqual(it.files.list(directory), []);
 });
 
-test("a directory of an unknown topic id is put aside, not taken for anything else", () => {
+test("renames a directory with an unknown topic id as a stray", () => {
   const it = new Stage((files) => {
     files.makeDirectory(`${directory}/gone-0`);
     files.writeText(`${directory}/gone-0/partition.metadata`, `version: 0\ntopic_id: ${BAR}`);
@@ -196,7 +196,7 @@ test("a directory of an unknown topic id is put aside, not taken for anything el
   assert.ok(names.some((name) => /^gone-0\.[A-Za-z0-9_]+-stray$/.test(name)));
 });
 
-test("a directory in use is not put aside", () => {
+test("doesn't rename a directory that is in use", () => {
   const it = new Stage();
   it.replaceImage(topic(FOO, "foo"), partition(FOO, 0));
   it.answerAll();
@@ -206,16 +206,16 @@ test("a directory in use is not put aside", () => {
     return value.ok ? "done" : value.fault;
   };
   assert.equal(ask(1_000), "refused");
-  // Whoever knows less than this worker asks for a topic that is gone already.
+  // A caller with an older image is asking on behalf of a topic that's already deleted.
   assert.equal(ask(-1), "EEXIST");
 });
 
-test("a directory of a topic that is just going is not taken for a newer one's", () => {
+test("doesn't mistake the directory of a topic being deleted for a newer topic's", () => {
   const it = new Stage();
   it.replaceImage(topic(FOO, "__consumer_offsets"), partition(FOO, 0));
   it.answerAll();
   it.change({ kind: "RemoveTopicRecord", value: { topicId: FOO } });
-  // Its coordinator ends first.
+  // Its coordinator stops first.
   assert.deepEqual(it.heard("remove"), []);
   const args = {
     logDirectory: directory,
@@ -227,19 +227,19 @@ test("a directory of a topic that is just going is not taken for a newer one's",
   assert.equal(value.ok ? "done" : value.fault, "refused");
 });
 
-test("what comes and goes while a change is being followed is never opened", () => {
+test("never opens a topic that is created and deleted during another update", () => {
   const it = new Stage();
   it.replaceImage(topic(FOO, "foo"), partition(FOO, 0));
   it.change(topic(BAR, "bar"), partition(BAR, 0));
   it.change({ kind: "RemoveTopicRecord", value: { topicId: BAR } });
   it.answerAll();
   assert.equal(it.heard("opened").length, 1);
-  // The front door sees all of it, the controller hears of the latest.
+  // The front door gets every update, and the controller only the latest offset.
   assert.equal(it.heard("metadataChanged").length, 2);
   assert.equal(it.heard("workerApplied").length, 2);
 });
 
-test("a drain closes every partition, keeps their checkpoints, and says whether all went well", () => {
+test("drain closes every partition, writes their checkpoints, and reports a clean result", () => {
   const it = new Stage();
   it.replaceImage(topic(FOO, "foo"), partition(FOO, 0), partition(FOO, 1));
   it.answerAll();
@@ -251,7 +251,7 @@ test("a drain closes every partition, keeps their checkpoints, and says whether 
   assert.deepEqual(it.heard("checkpoint"), []);
 });
 
-test("a drain is not clean when a partition was not", () => {
+test("drain isn't clean if a partition didn't close cleanly", () => {
   const it = new Stage();
   it.replaceImage(topic(FOO, "foo"), partition(FOO, 0));
   it.answerAll();
@@ -268,13 +268,13 @@ function withPartitions(count: number): Stage {
   return it;
 }
 
-test("a drain that has no time for all partitions goes on where it is asked again", () => {
+test("drain continues on the next call if it runs out of time", () => {
   const it = withPartitions(40);
   const first = it.harness.ask(broker, "drain", { withinMs: 1_000 });
   assert.equal(it.heard("close").length, 16);
   it.harness.advance(600);
   it.answerAll();
-  // 24 partitions and the checkpoints.
+  // 24 partitions, plus the checkpoints.
   assert.deepEqual(first.value, { notClean: [], left: 25 });
   const second = it.harness.ask(broker, "drain", { withinMs: 1_000 });
   it.answerAll();
@@ -283,7 +283,7 @@ test("a drain that has no time for all partitions goes on where it is asked agai
   assert.equal(it.checkpoint("recovery-point-offset-checkpoint")?.split("\n").length, 43);
 });
 
-test("a data directory that does not answer is waited for once", () => {
+test("drain waits only once for a hung data directory", () => {
   const it = withPartitions(40);
   const first = it.harness.ask(broker, "drain", { withinMs: 1_000 });
   it.harness.advance(1_000);

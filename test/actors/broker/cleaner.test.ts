@@ -19,7 +19,7 @@ function config(resourceName: string, name: string, value: string, type = 2): Me
   return { kind: "ConfigRecord", value: { resourceType: type, resourceName, name, value } };
 }
 
-/** `foo` has two partitions and is compacted, `bar` is not. */
+/** `foo` is compacted and has two partitions. `bar` isn't compacted. */
 function compactedStage(properties: Readonly<Record<string, string>> = {}): Stage {
   const it = new Stage(() => {}, memoryDisk(), properties);
   const foo = [topic(FOO, "foo"), partition(FOO, 0), partition(FOO, 1)];
@@ -34,7 +34,7 @@ function asked(it: Stage, message: string): string[] {
   return waiting.map(({ who }) => who.slice("partition ".length));
 }
 
-test("the dirtiest log that is due is compacted, then the next, then there is a pause", () => {
+test("compacts due logs, dirtiest first, and then backs off", () => {
   const it = compactedStage();
   it.harness.advance(14_000);
   assert.deepEqual(asked(it, "cleanable"), []);
@@ -54,14 +54,14 @@ test("the dirtiest log that is due is compacted, then the next, then there is a 
   it.harness.answer("cleanable", CLEAN);
   it.harness.answer("cleanable", CLEAN);
   assert.deepEqual(asked(it, "cleanable"), []);
-  // What has been compacted is noted before the pause.
+  // Checkpoints are written before the backoff.
   it.answerAll();
   assert.equal(it.checkpoint("cleaner-offset-checkpoint"), "0\n3\nbar 0 5\nfoo 0 5\nfoo 1 5\n");
   it.harness.advance(15_000);
   assert.deepEqual(asked(it, "cleanable"), [`${FOO}-0`, `${FOO}-1`]);
 });
 
-test("a log that could not be compacted keeps nobody waiting, and is asked again after the pause", () => {
+test("skips a log whose compaction failed, and retries it after the backoff", () => {
   const it = compactedStage();
   it.harness.advance(15_000);
   it.harness.answer("cleanable", { isDue: true, dirtyRatio: 0.9 });
@@ -77,7 +77,7 @@ test("a log that could not be compacted keeps nobody waiting, and is asked again
   assert.deepEqual(asked(it, "cleanable"), [`${FOO}-0`, `${FOO}-1`]);
 });
 
-test("memory and speed are the configured ones, also when they are changed", () => {
+test("uses the configured memory and throughput limits, including changed ones", () => {
   const it = compactedStage({ "log.cleaner.dedupe.buffer.size": "5000000" });
   const compactArgs = () => {
     it.harness.take("compact");
@@ -100,7 +100,7 @@ test("memory and speed are the configured ones, also when they are changed", () 
   assert.deepEqual([changed["bytesPerSecondMax"], changed["chunkBytes"]], [1_000_000, 4_096]);
 });
 
-test("a pause that is made shorter is over sooner", () => {
+test("applies a shorter backoff right away", () => {
   const it = compactedStage({ "log.cleaner.backoff.ms": "3600000" });
   it.harness.advance(100_000);
   it.change(config("", "log.cleaner.backoff.ms", "1000", 4));
@@ -113,7 +113,7 @@ for (const [key, value] of [
   ["log.cleaner.enable", "false"],
   ["log.cleaner.threads", "0"],
 ] as const) {
-  test(`nothing is compacted with ${key}=${value}`, () => {
+  test(`compacts nothing with ${key}=${value}`, () => {
     const it = compactedStage({ [key]: value });
     it.harness.advance(100_000);
     assert.deepEqual(it.heard("cleanable"), []);

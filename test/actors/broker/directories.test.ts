@@ -1,4 +1,4 @@
-// A broker over two data directories.
+// A broker with two data directories.
 
 import { strict as assert } from "node:assert";
 import { describe, it } from "node:test";
@@ -36,7 +36,7 @@ function metadataFile(topicId: string): string {
   return `version: 0\ntopic_id: ${topicId}`;
 }
 
-/** All that touches the second directory fails from now on. */
+/** Fails every operation in the second directory from now on. */
 function failSecond(stage: Stage): void {
   const matches = ({ args }: { args: object }): boolean =>
     "path" in args && String(args.path).startsWith(SECOND);
@@ -44,7 +44,7 @@ function failSecond(stage: Stage): void {
 }
 
 describe("a partition", () => {
-  it("is made where the metadata says", () => {
+  it("is created in the directory that the metadata assigns", () => {
     const it = stageOfTwo();
     it.replaceImage(topic(FOO, "foo"), assigned(FOO, 0, FIRST_ID), assigned(FOO, 1, SECOND_ID));
     assert.equal(settingsOf(it, FOO, 0).logDirectory, directory);
@@ -54,7 +54,7 @@ describe("a partition", () => {
     );
   });
 
-  it("is opened where it is found, though somebody has moved it", () => {
+  it("is opened where it's found after an administrator has moved it", () => {
     const it = stageOfTwo((files) => {
       files.makeDirectory(`${SECOND}/foo-0`);
       files.writeText(`${SECOND}/foo-0/partition.metadata`, metadataFile(FOO));
@@ -63,7 +63,7 @@ describe("a partition", () => {
     assert.equal(settingsOf(it, FOO, 0).logDirectory, SECOND);
   });
 
-  it("is not made in place of a namesake's in another directory, which is put aside", () => {
+  it("ignores a deleted topic's folder with the same name in another directory, which is renamed", () => {
     const it = stageOfTwo((files) => {
       files.makeDirectory(`${SECOND}/foo-0`);
       files.writeText(`${SECOND}/foo-0/partition.metadata`, metadataFile(BAR));
@@ -80,7 +80,7 @@ describe("a partition", () => {
     assert.match(it.files.list(SECOND).join(), /^foo-0\.[A-Za-z0-9_]+-stray/);
   });
 
-  it("is offline while its directory is, and while nobody has one of that id", () => {
+  it("is offline while its assigned directory is offline or unknown", () => {
     const failed = { ...two[1]!, directoryId: "", failure: "no such device" };
     const it = stageOfTwo(() => {}, [two[0]!, failed]);
     it.replaceImage(topic(FOO, "foo"), assigned(FOO, 0, SECOND_ID), assigned(FOO, 1, FIRST_ID));
@@ -90,7 +90,7 @@ describe("a partition", () => {
     assert.deepEqual(it.files.list(SECOND), []);
   });
 
-  it("that nobody has assigned goes to the emptiest", () => {
+  it("without an assigned directory goes to the emptiest one", () => {
     const it = stageOfTwo((files) => files.makeDirectory(`${directory}/bar-0`));
     it.replaceImage(topic(FOO, "foo"), partition(FOO, 0));
     assert.equal(settingsOf(it, FOO, 0).logDirectory, SECOND);
@@ -98,7 +98,7 @@ describe("a partition", () => {
 });
 
 describe("checkpoints", () => {
-  it("are of each directory its own", () => {
+  it("are kept separately for each directory", () => {
     const it = stageOfTwo();
     it.replaceImage(topic(FOO, "foo"), assigned(FOO, 0, FIRST_ID), assigned(FOO, 1, SECOND_ID));
     it.answerAll();
@@ -110,7 +110,7 @@ describe("checkpoints", () => {
     assert.equal(it.files.readText(`${SECOND}/${name}`), "0\n1\nfoo 1 9\n");
   });
 
-  it("of a directory that stands still hold up nobody who makes a partition in another", () => {
+  it("in a hung directory don't delay a new partition in another", () => {
     const it = stageOfTwo((files) => {
       files.writeText(`${SECOND}/recovery-point-offset-checkpoint`, "0\n1\nfoo 0 5\n");
     });
@@ -135,7 +135,7 @@ describe("a directory that fails", () => {
     return it;
   }
 
-  it("takes its own partitions along and no other, and the controller hears of it", () => {
+  it("takes only its own partitions offline, and is reported to the controller", () => {
     const it = failing();
     assert.deepEqual(
       it.heard("takeOffline").map(({ who }) => who),
@@ -153,14 +153,14 @@ describe("a directory that fails", () => {
     );
   });
 
-  it("is not clean at the end, and the others are", () => {
+  it("isn't marked clean at shutdown, while the others are", () => {
     const it = failing();
     const drained = it.harness.ask(broker, "drain", { withinMs: 1_000 });
     it.answerAll();
     assert.deepEqual(drained.value, { notClean: [SECOND], left: 0 });
   });
 
-  it("is not one that stumbles once, or is full", () => {
+  it("stays online after a transient error or a full disk", () => {
     for (const fault of ["EIO", "ENOSPC"] as const) {
       const it = stageOfTwo();
       it.replaceImage(topic(FOO, "foo"), assigned(FOO, 0, SECOND_ID));
@@ -172,7 +172,7 @@ describe("a directory that fails", () => {
     }
   });
 
-  it("ends the node when the metadata log is in it", () => {
+  it("stops the node if it holds the metadata log", () => {
     const it = stageOfTwo();
     it.replaceImage();
     it.harness.disk.failNext("datasync", "EIO", 20);

@@ -56,7 +56,7 @@ function broker(brokerId: number, brokerEpoch: number): MetadataRecord {
   return { kind: "RegisterBrokerRecord", value };
 }
 
-test("a partition is told its role, and again when anything of it changes", () => {
+test("sends a partition its role, and again on every change", () => {
   const it = new Stage();
   const orders = partition(ORDERS, 0, { replicas, isr: [1, 2], leader: 1 });
   it.replaceImage(topic(ORDERS, "orders"), orders);
@@ -71,7 +71,7 @@ test("a partition is told its role, and again when anything of it changes", () =
   assert.deepEqual(told(), { leads: false, leaderEpoch: 2, leaderId: -1, isInSync: true });
 });
 
-test("min.insync.replicas above the factor counts as the factor", () => {
+test("caps min.insync.replicas at the replication factor", () => {
   const it = new Stage(undefined, undefined, { "min.insync.replicas": "5" });
   it.replaceImage(topic(ORDERS, "orders"), partition(ORDERS, 0, { replicas, isr: replicas }));
   const { role } = settingsOf(it, ORDERS);
@@ -79,7 +79,7 @@ test("min.insync.replicas above the factor counts as the factor", () => {
   assert.equal(role.minInSync, 3);
 });
 
-test("auto goes by the in-sync set, and internal topics wait for the disk", () => {
+test("uses the auto flush policy for ordinary topics, and group for internal ones", () => {
   const it = new Stage();
   const image = [ORDERS, OFFSETS].map((id) => partition(id, 0, { replicas, isr: replicas }));
   it.replaceImage(topic(ORDERS, "orders"), topic(OFFSETS, "__consumer_offsets"), ...image);
@@ -87,7 +87,7 @@ test("auto goes by the in-sync set, and internal topics wait for the disk", () =
   assert.equal(settingsOf(it, OFFSETS).config.flushPolicy, "group");
 });
 
-test("an internal topic heeds its own flush policy, and not the node's", () => {
+test("an internal topic uses its own flush policy and ignores the node's", () => {
   const policy = (own: string | undefined, isr = replicas): unknown => {
     const it = new Stage(undefined, undefined, { "gofka.flush.policy": "os" });
     const name = "__transaction_state";
@@ -104,7 +104,7 @@ test("an internal topic heeds its own flush policy, and not the node's", () => {
   assert.equal(policy("whenever"), "group", "what today's rules refuse counts as unset");
 });
 
-test("a group coordinator is where its partition leads, and nowhere else", () => {
+test("runs a group coordinator only while its partition leads", () => {
   const it = new Stage();
   const key = `${OFFSETS}-0`;
   const offsets = partition(OFFSETS, 0, { replicas, isr: replicas, leader: 2 });
@@ -122,7 +122,7 @@ test("a group coordinator is where its partition leads, and nowhere else", () =>
   assert.deepEqual(heard, [`partition ${key} configure`, `group-coordinator ${key} resign`]);
 });
 
-test("a transaction coordinator leads in one epoch: in the next there is another", () => {
+test("replaces a transaction coordinator in each new leader epoch", () => {
   const it = new Stage();
   const key = `${TRANSACTIONS}-0`;
   const state = partition(TRANSACTIONS, 0, { replicas, isr: replicas, leaderEpoch: 4 });
@@ -144,13 +144,13 @@ test("a transaction coordinator leads in one epoch: in the next there is another
   assert.deepEqual(it.harness.take("coordinatorsMoved").at(-1)!.args["leaders"], [2]);
 });
 
-test("the broker tells where partitions are led, and which there are not", () => {
+test("returns the leaders of partitions, and null for unknown ones", () => {
   const it = new Stage();
   const asked = (): unknown => {
     const partitions = [0, 1].map((index) => ({ topicName: "orders", index }));
     return it.harness.ask(brokerRef(0), "locate", { partitions }).value.places;
   };
-  // It has not heard of any metadata yet.
+  // No metadata has arrived yet.
   const nobody = { topicId: "", leaderId: -1 };
   assert.deepEqual(asked(), [nobody, nobody]);
   it.replaceImage(topic(ORDERS, "orders"), partition(ORDERS, 0, { replicas, leader: 3 }));
@@ -158,7 +158,7 @@ test("the broker tells where partitions are led, and which there are not", () =>
   assert.deepEqual(asked(), [{ topicId: ORDERS, leaderId: 3 }, null]);
 });
 
-test("the controller hears of a replica whose disk has failed, until it answers, if there are others", () => {
+test("reports a failed replica to the controller until it replies, unless it's the only replica", () => {
   const it = new Stage();
   const topics = [topic(ORDERS, "orders"), topic(OFFSETS, "single")];
   const image = [partition(ORDERS, 0, { replicas, isr: replicas }), partition(OFFSETS, 0)];
@@ -178,7 +178,7 @@ test("the controller hears of a replica whose disk has failed, until it answers,
   assert.deepEqual(asked(), []);
 });
 
-test("the replicator and the transaction link know all brokers, and hear of every change before partitions do", () => {
+test("sends broker changes to the replicator and the transaction link before the partitions", () => {
   const it = new Stage(undefined, undefined, {
     listeners: "PLAINTEXT://:9092,NODES://:9095",
     "listener.security.protocol.map": "PLAINTEXT:PLAINTEXT,NODES:PLAINTEXT",
@@ -211,7 +211,7 @@ test("the replicator and the transaction link know all brokers, and hear of ever
   assert.equal(it.heard("brokersKnown").length, 0, "nothing has changed for it");
 });
 
-test("replicas that a partition is getting are missed by nobody", () => {
+test("doesn't report a replica that is still being added as behind", () => {
   const it = new Stage();
   const own = partition(ORDERS, 0, { replicas: [1, 2, 3], addingReplicas: [3], isr: [1, 2] });
   const getting = { replicas: [2, 3, 1], addingReplicas: [1], isr: [2, 3], leader: 2 };

@@ -71,7 +71,6 @@ export function partition(
   return { kind: "PartitionRecord", value };
 }
 
-/** A broker among puppets. Partitions open at once unless held. */
 export class Stage {
   readonly disk: Disk;
   readonly files: DiskByHand;
@@ -109,7 +108,7 @@ export class Stage {
     this.harness.spawn(brokerActor, "0", settings);
   }
 
-  /** What was told to the partitions, as `message key`. */
+  /** Returns the messages sent to partitions, as `message key`. */
   partitionsHeard(): string[] {
     const heard = this.harness.heard.filter(({ who }) => who.startsWith("partition "));
     return heard.map(({ who, message }) => `${message} ${who.slice("partition ".length)}`);
@@ -131,7 +130,7 @@ export class Stage {
     this.harness.tell(broker, "imageChanged", { delta });
   }
 
-  /** Answers everything that waits until nothing does. */
+  /** Answers pending calls until none are left. */
   answerAll(answers: Record<string, unknown> = {}): void {
     const usual: Record<string, unknown> = {
       opened: success({ logEndOffset: 0 }),

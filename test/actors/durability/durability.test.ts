@@ -8,7 +8,7 @@ import { ActorHarness } from "../../support/actor-harness.ts";
 
 const ref = durabilityRef(0);
 
-/** A durability actor whose syncs end only when the test says so. */
+/** A durability actor whose syncs only finish when the test says so. */
 class Transcript {
   readonly harness = new ActorHarness({ kinds: [durabilityActor] });
   private readonly lines: string[] = [];
@@ -29,7 +29,7 @@ class Transcript {
     this.note(`forget ${path}`, () => void this.harness.ask(ref, "forget", { path }));
   }
 
-  /** The oldest sync in flight ends. */
+  /** Finishes the oldest sync in flight. */
   end(fault?: "EIO"): void {
     const [oldest] = this.harness.disk.heldBack();
     this.note(`${oldest} ends${fault === undefined ? "" : ` in ${fault}`}`, () => {
@@ -57,7 +57,7 @@ class Transcript {
   }
 }
 
-test("a sync serves those who asked before it started, the others wait for the next", () => {
+test("a sync covers the requests made before it started, and later ones wait for the next", () => {
   const it = new Transcript();
   it.sync("A", "f");
   it.sync("B", "f");
@@ -78,7 +78,7 @@ test("a sync serves those who asked before it started, the others wait for the n
   `);
 });
 
-test("files do not wait for each other up to the bound, then in the order they came", () => {
+test("syncs files concurrently up to the limit, and then in arrival order", () => {
   const it = new Transcript();
   for (let i = 0; i < SYNCS_IN_FLIGHT.atLeast; i++) it.sync(`A${i}`, `f${i}`);
   it.sync("B", "g");
@@ -103,7 +103,7 @@ test("files do not wait for each other up to the bound, then in the order they c
   `);
 });
 
-test("as many syncs are in flight as files wait, so that few files gather more for each", () => {
+test("scales the syncs in flight with the number of waiting files", () => {
   const it = new Transcript();
   const inFlight = (): number => it.harness.disk.heldBack().length;
   for (let n = 1; n <= 6; n++) it.sync("A", `f${n}`);
@@ -119,7 +119,7 @@ test("as many syncs are in flight as files wait, so that few files gather more f
   }
 });
 
-test("a busy file does not starve the others", () => {
+test("a busy file doesn't starve the others", () => {
   const it = new Transcript();
   for (let i = 0; i < SYNCS_IN_FLIGHT.atLeast; i++) it.sync(`A${i}`, `f${i}`);
   it.sync("B0", "f0");
@@ -146,7 +146,7 @@ test("a busy file does not starve the others", () => {
   `);
 });
 
-test("a failed sync is never tried again, and everybody hears of it", () => {
+test("never retries a failed sync, and returns its error to every request", () => {
   const it = new Transcript();
   it.sync("A", "f");
   it.sync("B", "f");
@@ -170,7 +170,7 @@ test("a failed sync is never tried again, and everybody hears of it", () => {
   `);
 });
 
-test("a forgotten file is a new file", () => {
+test("treats a forgotten path as a new file", () => {
   const it = new Transcript();
   it.sync("A", "f");
   it.end("EIO");
@@ -190,7 +190,7 @@ test("a forgotten file is a new file", () => {
   `);
 });
 
-test("a file forgotten while its sync is in flight takes its fault with it", () => {
+test("discards the error of a file that was forgotten during its sync", () => {
   const it = new Transcript();
   it.sync("A", "f");
   it.forget("f");
@@ -210,7 +210,7 @@ test("a file forgotten while its sync is in flight takes its fault with it", () 
   `);
 });
 
-test("nothing is kept of files that nobody waits for", () => {
+test("keeps no state for idle files", () => {
   const it = new Transcript();
   it.harness.disk.open();
   for (let i = 0; i < 1_000; i++) it.harness.ask(ref, "sync", { path: `f${i}` });
@@ -220,7 +220,7 @@ test("nothing is kept of files that nobody waits for", () => {
   assert.equal(it.harness.worker.stats().pendingCalls, 1);
 });
 
-test("a directory whose syncs do not end holds up nobody in another one", () => {
+test("a hung directory doesn't delay syncs in another one", () => {
   const it = new Transcript(["/a", "/a/b"]);
   for (let n = 0; n <= SYNCS_IN_FLIGHT.atLeast; n++)
     it.harness.ask(ref, "sync", { path: `/a/${n}` });

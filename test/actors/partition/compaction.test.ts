@@ -28,7 +28,7 @@ function stageOf(
   return new Stage({ config: { ...compacted, ...config }, ...more });
 }
 
-/** One record of a key, large enough that two fill a segment; null is a tombstone. */
+/** Produces one record, sized so that two fill a segment. A null value is a tombstone. */
 function put(stage: Stage, key: string, value: string | null): number {
   const bytes = value === null ? null : utf8.encode(value.padEnd(150, "."));
   const draft = record("", { key: utf8.encode(key), value: bytes });
@@ -39,7 +39,7 @@ function askToCompact(stage: Stage, more: Partial<typeof limits> = {}) {
   return stage.harness.ask(partition, "compact", { ...limits, ...more });
 }
 
-/** Lets its jobs end until it is through; a deadline is for a test that hangs. */
+/** Runs jobs until the pass ends. The limit on turns keeps a broken test from hanging. */
 function through(stage: Stage, asked: Asked<Outcome<CompactionReport>>): Outcome<CompactionReport> {
   for (let turns = 0; !asked.answered && turns < 1_000; turns++) {
     stage.jobs.release();
@@ -59,7 +59,7 @@ function cleanable(stage: Stage): { isDue: boolean; dirtyRatio: number } {
   return { isDue, dirtyRatio };
 }
 
-/** `offset key=value` of all there is to read. */
+/** Returns every readable record as `offset key=value`. */
 function contents(stage: Stage): string[] {
   const found: string[] = [];
   for (let offset = stage.listOffset(-2).offset; ;) {
@@ -82,9 +82,9 @@ function names(stage: Stage): string[] {
 
 const NOT_DUE = { isDue: false, dirtyRatio: 0 };
 
-// ---------------------------------------------------------------- what it does
+// ---------------------------------------------------------------- results
 
-test("the last record of every key stays, at its offset; the files of the rest go after a delay", () => {
+test("keeps the last record of each key at its offset, and deletes old files after a delay", () => {
   const stage = stageOf({ "file.delete.delay.ms": "600000", "min.cleanable.dirty.ratio": "0" });
   assert.deepEqual(cleanable(stage), NOT_DUE);
   for (const value of ["1", "2", "3"]) for (const key of ["a", "b"]) put(stage, key, value);
@@ -94,7 +94,7 @@ test("the last record of every key stays, at its offset; the files of the rest g
   assert.deepEqual(contents(stage), ["2 a=2", "3 b=2", "4 a=3", "5 b=3"]);
   assert.deepEqual(cleanable(stage), NOT_DUE);
   assert.equal(stage.harness.ask(partition, "checkpoint", {}).value.firstDirtyOffset, 4);
-  // The next pass puts together what the first has made small.
+  // The next pass merges the segments that the first one shrank.
   for (const key of ["a", "b"]) put(stage, key, "4");
   compacts(stage);
   assert.deepEqual(contents(stage), ["4 a=3", "5 b=3", "6 a=4", "7 b=4"]);
@@ -106,7 +106,7 @@ test("the last record of every key stays, at its offset; the files of the rest g
   );
 });
 
-test("what has been compacted is known again after a restart, by its checkpoint", () => {
+test("restores the first dirty offset from its checkpoint after a restart", () => {
   const stage = stageOf();
   for (const value of ["1", "2", "3", "4"]) put(stage, "a", value);
   compacts(stage);
@@ -114,12 +114,12 @@ test("what has been compacted is known again after a restart, by its checkpoint"
   assert.equal(firstDirtyOffset, 2);
   const hints = { cleanStart: true, recoveryPoint: 4 };
   assert.deepEqual(cleanable(stage.restart({ ...hints, firstDirtyOffset }, compacted)), NOT_DUE);
-  // A pass that tells it nothing new still sets its mark.
+  // Without the checkpoint, the log is dirty again.
   const without = stage.restart(hints, compacted);
   assert.equal(cleanable(without).isDue, true);
 });
 
-test("only what is visible and on disk is looked at", () => {
+test("only compacts records that are committed and on disk", () => {
   const stage = stageOf({ "gofka.flush.policy": "os" });
   stage.harness.disk.hold("datasync");
   for (const value of ["1", "2", "3", "4"]) put(stage, "a", value);
@@ -128,7 +128,7 @@ test("only what is visible and on disk is looked at", () => {
   assert.equal(cleanable(stage).isDue, true);
 });
 
-test("a log that nobody writes to any more is closed and synced by time, and compacted", () => {
+test("rolls, syncs and compacts an idle log after max.compaction.lag.ms", () => {
   const stage = stageOf({
     "gofka.flush.policy": "os",
     "max.compaction.lag.ms": String(HOUR_MS),
@@ -143,7 +143,7 @@ test("a log that nobody writes to any more is closed and synced by time, and com
   assert.deepEqual(contents(stage), ["1 a=2"]);
 });
 
-test("a topic that is not compacted is left alone, and settings that change are heeded", () => {
+test("skips a topic without cleanup.policy=compact, and follows config changes", () => {
   const stage = stageOf({ "cleanup.policy": "delete" });
   for (const value of ["1", "2", "3", "4"]) put(stage, "a", value);
   assert.deepEqual(cleanable(stage), NOT_DUE);
@@ -156,7 +156,7 @@ test("a topic that is not compacted is left alone, and settings that change are 
   assert.deepEqual(contents(stage), ["1 a=2", "2 a=3", "3 a=4"]);
 });
 
-test("a tombstone goes a delete.retention.ms after it has been seen", () => {
+test("removes a tombstone delete.retention.ms after the first pass that saw it", () => {
   const stage = stageOf({ "delete.retention.ms": String(HOUR_MS), "segment.ms": "1000" });
   put(stage, "a", "1");
   put(stage, "a", null);
@@ -173,9 +173,9 @@ test("a tombstone goes a delete.retention.ms after it has been seen", () => {
   assert.ok(!contents(stage).includes("1 a=null"));
 });
 
-// ---------------------------------------------------------------- beside everything else
+// ---------------------------------------------------------------- concurrency
 
-test("appends and fetches go on while it runs", () => {
+test("serves appends and fetches during a pass", () => {
   const stage = stageOf();
   for (const value of ["1", "2", "3", "4"]) put(stage, "a", value);
   const asked = askToCompact(stage);
@@ -186,7 +186,7 @@ test("appends and fetches go on while it runs", () => {
   assert.deepEqual(contents(stage), ["1 a=2", "2 a=3", "3 a=4", "4 a=5"]);
 });
 
-test("requests have their turn between any two chunks", () => {
+test("serves requests between any two chunks", () => {
   const stage = stageOf();
   for (let round = 0; round < 20; round++) put(stage, "a", String(round));
   const asked = askToCompact(stage, { chunkBytes: 200 });
@@ -198,22 +198,22 @@ test("requests have their turn between any two chunks", () => {
   };
   comeIn();
   assert.ok(through(stage, asked).ok);
-  // A chunk holds one record, and is looked at twice.
+  // Each chunk holds one record, and is read twice.
   assert.ok(between >= 2 * 18, `only ${between}`);
 });
 
-test("a bound on bytes per second holds for chunks that take no time by themselves", () => {
+test("enforces the throughput limit even when chunks take no time", () => {
   const stage = stageOf();
   for (let round = 0; round < 20; round++) put(stage, "a", String(round));
   const asked = askToCompact(stage, { chunkBytes: 200, bytesPerSecondMax: 500_000 });
-  // 18 records of some 230 bytes, twice.
+  // 18 records of about 230 bytes, each read twice.
   stage.harness.advance(10);
   assert.equal(asked.answered, false);
   stage.harness.advance(1_000);
   assert.ok(asked.value.ok);
 });
 
-test("compressed batches are inflated and made anew by jobs", () => {
+test("decompresses and rebuilds compressed batches in the job pool", () => {
   const stage = stageOf();
   const key = utf8.encode("a");
   const batch = (value: string): Uint8Array => {
@@ -227,7 +227,7 @@ test("compressed batches are inflated and made anew by jobs", () => {
   assert.ok(through(stage, asked).ok);
 });
 
-test("one pass at a time", () => {
+test("rejects a second pass while one is running", () => {
   const stage = stageOf();
   for (const value of ["1", "2", "3", "4"]) put(stage, "a", value);
   const asked = askToCompact(stage);
@@ -237,7 +237,7 @@ test("one pass at a time", () => {
   assert.ok(through(stage, asked).ok);
 });
 
-test("retention waits for it", () => {
+test("postpones retention until the pass ends", () => {
   const stage = stageOf({ "cleanup.policy": "compact,delete", "retention.ms": "1000" });
   for (const value of ["1", "2", "3", "4"]) put(stage, "a", value);
   const asked = askToCompact(stage, { bytesPerSecondMax: 1 });
@@ -248,12 +248,12 @@ test("retention waits for it", () => {
   assert.equal(stage.listOffset(-2).offset, 4);
 });
 
-test("records that are deleted under its feet end a pass, and the next one is none the worse", () => {
+test("aborts a pass when DeleteRecords removes its segments, and the next pass succeeds", () => {
   const stage = stageOf({ "cleanup.policy": "compact,delete" });
   for (let round = 0; round < 8; round++) put(stage, "a", String(round));
   const asked = askToCompact(stage, { bytesPerSecondMax: 1 });
   const deleted = stage.harness.ask(partition, "deleteRecords", { offset: 5 });
-  // Besides the deletion a segment that is full asks for it.
+  // Rolled segments request checkpoints too, not only the deletion.
   while (!deleted.answered) stage.harness.answer("writeCheckpoints", success(null));
   assert.equal(deleted.value.lowWatermark, 5);
   stage.harness.advance(HOUR_MS);
@@ -266,7 +266,7 @@ test("records that are deleted under its feet end a pass, and the next one is no
 });
 
 for (const end of ["close", "remove"] as const) {
-  test(`a ${end} waits for a pass to end, which is soon`, () => {
+  test(`${end} stops a running pass and waits for it`, () => {
     const stage = stageOf();
     for (let round = 0; round < 8; round++) put(stage, "a", String(round));
     const asked = askToCompact(stage);
@@ -281,7 +281,7 @@ for (const end of ["close", "remove"] as const) {
   });
 }
 
-test("a slow pass ends soon as well", () => {
+test("stops a throttled pass promptly too", () => {
   const stage = stageOf();
   for (let round = 0; round < 8; round++) put(stage, "a", String(round));
   const asked = askToCompact(stage, { bytesPerSecondMax: 1 });
@@ -290,7 +290,7 @@ test("a slow pass ends soon as well", () => {
   assert.ok(asked.answered && closed.answered);
 });
 
-test("a pass ends when its topic is not to be compacted any more", () => {
+test("stops a pass when compaction is turned off for the topic", () => {
   const stage = stageOf();
   for (let round = 0; round < 8; round++) put(stage, "a", String(round));
   const asked = askToCompact(stage);
@@ -300,9 +300,9 @@ test("a pass ends when its topic is not to be compacted any more", () => {
   assert.equal(contents(stage).length, 8);
 });
 
-// ---------------------------------------------------------------- when something is wrong
+// ---------------------------------------------------------------- failures
 
-test("a log that is damaged counts as not cleanable, is told of once, and goes on being served", () => {
+test("marks a damaged log as uncleanable, logs that once, and keeps serving it", () => {
   const stage = stageOf();
   for (const value of ["1", "2", "3", "4"]) put(stage, "a", value);
   const files = new DiskByHand(stage.disk);
@@ -322,7 +322,7 @@ test("a log that is damaged counts as not cleanable, is told of once, and goes o
   assert.ok(stage.fetch(4).records.length > 0);
 });
 
-test("a full disk is waited for", () => {
+test("retries after a full disk", () => {
   const stage = stageOf();
   for (const value of ["1", "2", "3", "4"]) put(stage, "a", value);
   const asked = askToCompact(stage);
@@ -334,7 +334,7 @@ test("a full disk is waited for", () => {
   assert.deepEqual(contents(stage), ["1 a=2", "2 a=3", "3 a=4"]);
 });
 
-test("a swap that fails half-way ends all writing", () => {
+test("rejects all later writes after a swap fails halfway", () => {
   const stage = stageOf();
   for (const value of ["1", "2", "3", "4"]) put(stage, "a", value);
   const asked = askToCompact(stage);
@@ -345,7 +345,7 @@ test("a swap that fails half-way ends all writing", () => {
   assert.ok(stage.fetch(3).records.length > 0);
 });
 
-test("time is the wall clock's", () => {
+test("measures min.compaction.lag.ms by the wall clock", () => {
   const stage = stageOf({ "min.compaction.lag.ms": String(HOUR_MS) });
   for (const value of ["1", "2", "3", "4"]) put(stage, "a", value);
   assert.ok(NOW_MS > 0);

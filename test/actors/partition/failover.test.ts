@@ -1,4 +1,5 @@
-// The replication scenarios that have lost or doubled records elsewhere, with three replicas and no network.
+// Failover scenarios that are known to lose or duplicate records in replicated logs, run without a
+// network.
 
 import { strict as assert } from "node:assert";
 import { describe, test } from "node:test";
@@ -9,7 +10,7 @@ import { batchOf, partition, Stage } from "./stage.ts";
 const NOT_LEADER = ErrorCode.NOT_LEADER_OR_FOLLOWER;
 
 describe("an acknowledged record", () => {
-  test("survives its leader between a follower's append and the news of the high watermark", () => {
+  test("survives a leader failure before the followers learn the new high watermark", () => {
     const set = new ReplicaSet();
     const produced = set.produce(["a"]);
     set.copy(2);
@@ -27,7 +28,7 @@ describe("an acknowledged record", () => {
     const produced = set.produce(["a"]);
     set.copy(2);
     assert.equal(produced.answered, true);
-    // Node 2 has the record, and has not heard that it is committed.
+    // Node 2 has the record, but doesn't know that it's committed.
     set.kill(2);
     set.start(2);
     set.kill(1);
@@ -38,7 +39,7 @@ describe("an acknowledged record", () => {
     set.assertSameLogs(1, 2);
   });
 
-  test("is not cut by a late message of the former leader", () => {
+  test("isn't truncated by a late message from the former leader", () => {
     const set = new ReplicaSet();
     const late = set.take(3);
     set.produce(["a"]);
@@ -59,8 +60,8 @@ describe("an acknowledged record", () => {
   });
 });
 
-describe("logs that have parted", () => {
-  test("are cut once, however often the leader's word arrives", () => {
+describe("diverged logs", () => {
+  test("are truncated once, even if the leader's message is repeated", () => {
     const set = new ReplicaSet();
     set.produce(["lost"], { acks: 1 });
     set.copy(3);
@@ -74,7 +75,7 @@ describe("logs that have parted", () => {
     set.assertSameLogs(2, 3);
   });
 
-  test("by two quick failovers, with other records at the same offset (KIP-279)", () => {
+  test("converge after two quick failovers put different records at one offset (KIP-279)", () => {
     const set = new ReplicaSet({ replicas: [1, 2], config: { "min.insync.replicas": "1" } });
     set.produce(["common"]);
     set.copyAll();
@@ -92,15 +93,15 @@ describe("logs that have parted", () => {
     assert.deepEqual(Stage.batches(set.fetch(0)), [0, 1, 2]);
   });
 
-  test("over epochs in which nothing was written (KAFKA-10706)", () => {
+  test("converge across epochs without records (KAFKA-10706)", () => {
     const set = new ReplicaSet();
     set.produce(["common"]);
     set.copyAll();
-    // In epoch 0 node 2 gets more than node 3.
+    // In epoch 0, node 2 replicates more than node 3.
     set.produce(["x"], { acks: 1 });
     set.produce(["y"], { acks: 1 });
     set.copy(2);
-    // Node 3 leads twice without a record, and then node 2 does.
+    // Node 3 leads twice without writing, and then node 2 takes over.
     set.elect(3);
     set.elect(-1);
     set.elect(3);
@@ -111,7 +112,7 @@ describe("logs that have parted", () => {
     set.copyAll();
     set.assertSameLogs(1, 2, 3);
     assert.deepEqual(Stage.batches(set.fetch(0)), [0, 1, 2, 3]);
-    // Where the epochs begin is the same everywhere, too.
+    // All replicas also agree on where the epochs start.
     const ends = [2, 3, 1].map((id) => {
       set.elect(id);
       const args = { leaderEpoch: 0, currentLeaderEpoch: -1 };
@@ -120,7 +121,7 @@ describe("logs that have parted", () => {
     assert.deepEqual(ends, [3, 3, 3]);
   });
 
-  test("keep what they have in common, also above the follower's own high watermark", () => {
+  test("keep their common prefix, even above the follower's high watermark", () => {
     const set = new ReplicaSet();
     const produced = set.produce(["committed"]);
     set.copy(2);
@@ -134,7 +135,7 @@ describe("logs that have parted", () => {
     assert.deepEqual([value.errorCode, value.endOffset], [0, 1]);
   });
 
-  test("are cut before the new high watermark is heard, and served only then (KAFKA-14704)", () => {
+  test("are truncated before they adopt the new high watermark (KAFKA-14704)", () => {
     const set = new ReplicaSet();
     set.produce(["common"]);
     set.copyAll();
@@ -144,14 +145,14 @@ describe("logs that have parted", () => {
     set.copy(3);
     const { leaderEpoch } = set;
     const marks = { leaderEpoch, highWatermark: 2, logStartOffset: 0 };
-    // What the old leader has at offset 1 is not what is committed there.
+    // The old leader's record at offset 1 isn't the committed one.
     assert.equal(set.fetch(1, 1).errorCode, NOT_LEADER);
     set.copyAll();
     set.node(1).tell(partition, "leaderAt", marks);
     set.assertSameLogs(1, 2, 3);
   });
 
-  test("a log that lies wholly before the leader's begins where that does", () => {
+  test("restart at the leader's log start if they end before it", () => {
     const set = new ReplicaSet({ isr: [1] });
     for (const value of ["a", "b", "c"]) set.produce([value]);
     set.ask(1, "deleteRecords", { offset: 2 });
@@ -164,7 +165,7 @@ describe("logs that have parted", () => {
   });
 });
 
-test("behind a cut nothing is written until the checkpoint files tell of no more than is there", () => {
+test("accept no appends after a truncation until the checkpoint files are rewritten", () => {
   const set = new ReplicaSet();
   set.produce(["lost"], { acks: 1 });
   set.elect(2);
@@ -176,7 +177,7 @@ test("behind a cut nothing is written until the checkpoint files tell of no more
   const full = { ok: false, fault: "ENOSPC", detail: "full" };
   node.answer("writeCheckpoints", full);
   assert.equal(cut.value.errorCode, ErrorCode.KAFKA_STORAGE_ERROR);
-  // Its own records are to wait as well.
+  // Produce requests must wait too once it becomes the leader.
   set.elect(1);
   const produced = set.produce(["new"], { acks: 1 });
   assert.equal(produced.answered, false);
@@ -187,10 +188,10 @@ test("behind a cut nothing is written until the checkpoint files tell of no more
   assert.equal(again.value.baseOffset, 0);
 });
 
-test("a follower that is truncated on a full disk continues once its leader epochs can be written", () => {
+test("resume after a truncation on a full disk once the leader epochs can be written", () => {
   const set = new ReplicaSet();
   set.produce(["lost"], { acks: 1 });
-  // A checkpoint writes the epoch that is cut off later.
+  // A checkpoint writes the epoch that will be truncated.
   set.advance(120_000);
   set.elect(2);
   const { leaderEpoch, at, reply } = set.take(1);
@@ -205,7 +206,7 @@ test("a follower that is truncated on a full disk continues once its leader epoc
   assert.equal(produced.value.baseOffset, 0);
 });
 
-describe("a leader that has been replaced and does not know it", () => {
+describe("a deposed leader that doesn't know it yet", () => {
   test("neither acknowledges nor changes the in-sync set", () => {
     const set = new ReplicaSet();
     set.copyAll();
@@ -226,8 +227,8 @@ describe("a leader that has been replaced and does not know it", () => {
   });
 });
 
-describe("a change of role", () => {
-  test("ends what was under way", () => {
+describe("a role change", () => {
+  test("rejects waiting requests and ends watches", () => {
     const set = new ReplicaSet();
     const watcher = { kind: "front-door", key: "0" };
     set.node(1).tell(partition, "watch", { watcher, readCommitted: false, afterOffset: 0 });
@@ -255,7 +256,7 @@ describe("a change of role", () => {
     set.assertSameLogs(1, 2, 3);
   });
 
-  test("a request that is early waits until the log follows the role", () => {
+  test("holds an early request until the new role has started", () => {
     const set = new ReplicaSet({ config: { "gofka.flush.policy": "os" } });
     set.copyAll();
     set.node(2).disk.hold("write");
@@ -274,7 +275,7 @@ describe("a change of role", () => {
 describe("a batch that was being written when its leader was deposed", () => {
   const config = { "gofka.flush.policy": "group" };
 
-  test("is read when the same node leads again, though nothing is written after it", () => {
+  test("is readable when the same node leads again, even without further writes", () => {
     const set = new ReplicaSet({ replicas: [1], config });
     set.node(1).disk.hold("write");
     const writing = set.produce(["a"]);
@@ -286,7 +287,7 @@ describe("a batch that was being written when its leader was deposed", () => {
     assert.deepEqual(Stage.batches(set.fetch(0)), [0]);
   });
 
-  test("is on disk before the next leader hears of it", () => {
+  test("is synced before it's reported to the next leader", () => {
     const set = new ReplicaSet({ replicas: [1, 2], config });
     const { disk } = set.node(1);
     disk.hold("write");
@@ -301,8 +302,8 @@ describe("a batch that was being written when its leader was deposed", () => {
   });
 });
 
-describe("a fresh leader", () => {
-  test("does not tell where the log ends before it knows what is committed", () => {
+describe("a newly elected leader", () => {
+  test("doesn't return the latest offset until it knows what is committed", () => {
     const set = new ReplicaSet();
     const produced = set.produce(["a"]);
     set.copy(2);
@@ -322,7 +323,7 @@ describe("a fresh leader", () => {
     assert.equal(latest(11).offset, 1);
   });
 
-  test("knows what idempotent producers have sent, and in which order", () => {
+  test("knows the sequence numbers of idempotent producers", () => {
     const set = new ReplicaSet();
     const sent = (baseSequence: number): Uint8Array =>
       batchOf([`record ${baseSequence}`], { producerId: 7, producerEpoch: 0, baseSequence });
@@ -332,7 +333,7 @@ describe("a fresh leader", () => {
     assert.ok(answers.every(({ answered }) => answered));
     set.kill(1);
     set.elect(3, [2, 3]);
-    // The client has seen no answer to any of them and sends all five again.
+    // The client got no responses, and retries all five batches.
     const again = [0, 1, 2, 3, 4].map((sequence) => set.produce(sent(sequence)));
     assert.equal(set.produce(sent(6)).value.errorCode, ErrorCode.OUT_OF_ORDER_SEQUENCE_NUMBER);
     const next = set.produce(sent(5));
@@ -350,7 +351,7 @@ describe("gofka.flush.policy=auto", () => {
   const syncs = (set: ReplicaSet): number =>
     set.node(1).disk.requests.filter((request) => /^datasync .*\.log$/.test(request)).length;
 
-  test("counts on the others' memory while there are any, and on the disk when there are none", () => {
+  test("skips the sync while other replicas are in sync, and waits for it when alone", () => {
     const set = new ReplicaSet();
     set.node(1).disk.hold("datasync");
     const two = set.produce(["a"]);
@@ -369,7 +370,7 @@ describe("gofka.flush.policy=auto", () => {
     assert.equal(alone.answered, true);
   });
 
-  test("whoever joins lets the leader's disk rest", () => {
+  test("stops waiting for the leader's disk once a follower joins", () => {
     const set = new ReplicaSet({ isr: [1] });
     set.node(1).disk.hold("datasync");
     const produced = set.produce(["a"]);

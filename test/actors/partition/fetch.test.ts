@@ -14,20 +14,20 @@ function filled(): Stage {
   return stage;
 }
 
-test("a fetch from inside a batch brings that batch whole, byte for byte", () => {
+test("returns the whole batch, unchanged, for an offset inside it", () => {
   const stage = new Stage();
   const batch = batchOf(["a", "b", "c"]);
   const original = batch.slice();
   stage.produce(batch);
   const { records } = stage.fetch(1);
   assert.equal(records.length, original.length);
-  // Only what the node stamps differs: base offset and leader epoch.
+  // Only the stamped fields differ: base offset and leader epoch.
   assert.deepEqual(records.subarray(16), original.subarray(16));
   const offsets = [...recordsFrom(records, 1)].map(({ offset }) => offset);
   assert.deepEqual(offsets, [1, 2]);
 });
 
-test("as many whole batches as fit; the first one whatever its size, if it may be", () => {
+test("returns the whole batches that fit, and an oversized first batch if allowed", () => {
   const stage = filled();
   assert.deepEqual(Stage.batches(stage.fetch(0)), [0, 3, 4]);
   const one = stage.fetch(0, { maxBytes: 1 });
@@ -39,14 +39,14 @@ test("as many whole batches as fit; the first one whatever its size, if it may b
   assert.equal(none.records.length, 0);
 });
 
-test("at the end there is nothing to read and no error", () => {
+test("returns no records and no error at the log end", () => {
   const { errorCode, records, highWatermark, lastStableOffset, logStartOffset } = filled().fetch(9);
   assert.equal(errorCode, ErrorCode.NONE);
   assert.equal(records.length, 0);
   assert.deepEqual([highWatermark, lastStableOffset, logStartOffset], [9, 9, 0]);
 });
 
-test("between what is visible and the end of the log there is nothing to read and no error", () => {
+test("returns no records and no error between the high watermark and the log end", () => {
   const stage = filled();
   stage.harness.disk.hold("datasync");
   stage.produce(batchOf(["j", "k"]));
@@ -57,7 +57,7 @@ test("between what is visible and the end of the log there is nothing to read an
   assert.equal(stage.fetch(12).errorCode, ErrorCode.OFFSET_OUT_OF_RANGE);
 });
 
-test("out of range: behind the end, before the start; every other field says nothing", () => {
+test("returns OFFSET_OUT_OF_RANGE, with empty fields, past the log end or before its start", () => {
   const stage = filled();
   stage.harness.ask(partition, "deleteRecords", { offset: 4 });
   stage.harness.answer("writeCheckpoints", { ok: true, value: null });
@@ -75,14 +75,14 @@ test("out of range: behind the end, before the start; every other field says not
   assert.equal(stage.fetch(4).logStartOffset, 4);
 });
 
-test("no aborted transactions: null for read_uncommitted, an empty list for read_committed", () => {
+test("without aborted transactions, returns null for read_uncommitted and [] for read_committed", () => {
   const stage = filled();
   assert.equal(stage.fetch(0).abortedTransactions, null);
   assert.deepEqual(stage.fetch(0, { readCommitted: true }).abortedTransactions, []);
   assert.deepEqual(Stage.batches(stage.fetch(0, { readCommitted: true })), [0, 3, 4]);
 });
 
-test("the leader epoch a client names must be ours", () => {
+test("rejects a leader epoch other than the current one", () => {
   const stage = filled();
   const errorAt = (currentLeaderEpoch: number) => stage.fetch(0, { currentLeaderEpoch }).errorCode;
   assert.equal(errorAt(-1), ErrorCode.NONE);
@@ -92,12 +92,12 @@ test("the leader epoch a client names must be ours", () => {
   assert.equal(errorAt(4), ErrorCode.UNKNOWN_LEADER_EPOCH);
 });
 
-test("a client whose last epoch went further than ours is told where they part", () => {
+test("returns the diverging epoch to a client whose log has diverged", () => {
   const stage = new Stage({ settings: { role: leader(1) } });
   stage.produced(["a", "b"]);
   stage.configure({}, 4);
   stage.produced(["c"]);
-  // Our log: epoch 1 at 0 and 1, epoch 4 at 2.
+  // The leader's log has epoch 1 at offsets 0 and 1, and epoch 4 at offset 2.
   const at = (fetchOffset: number, lastFetchedEpoch: number) =>
     stage.fetch(fetchOffset, { lastFetchedEpoch, currentLeaderEpoch: 4 });
   assert.equal(at(2, 1).divergingEpoch, null);
@@ -107,13 +107,13 @@ test("a client whose last epoch went further than ours is told where they part",
   assert.deepEqual(further.divergingEpoch, { epoch: 1, endOffset: 2 });
   assert.equal(further.records.length, 0);
   assert.equal(further.highWatermark, 3);
-  // An epoch that we never had: the one before it is where they part.
+  // For an epoch that the leader never had, the logs diverge at the end of the previous one.
   assert.deepEqual(at(2, 2).divergingEpoch, { epoch: 1, endOffset: 2 });
   assert.equal(at(3, 4).divergingEpoch, null);
   assert.equal(at(3, 9).errorCode, ErrorCode.OFFSET_OUT_OF_RANGE);
 });
 
-test("a device that cannot read fails the fetch, not the partition", () => {
+test("a read error fails the fetch but not the partition", () => {
   const stage = filled();
   const restarted = stage.restart({ cleanStart: true, recoveryPoint: 9 });
   restarted.harness.disk.failNext("read", "EIO");
@@ -122,7 +122,7 @@ test("a device that cannot read fails the fetch, not the partition", () => {
   assert.equal(restarted.produced(["j"]), 9);
 });
 
-test("bytes that went bad are never served; what is around them is", () => {
+test("never serves a corrupt batch, but serves the batches around it", () => {
   const stage = filled();
   const files = new DiskByHand(stage.disk);
   const second = stage.fetch(0, { maxBytes: 1 }).records.length;
@@ -137,7 +137,7 @@ test("bytes that went bad are never served; what is around them is", () => {
   assert.deepEqual(Stage.batches(restarted.fetch(4)), [4, 9]);
 });
 
-test("reads go on while a write is stuck", () => {
+test("serves reads while a write is stuck", () => {
   const stage = filled();
   stage.harness.disk.hold("write");
   const stuck = stage.produce(batchOf(["j"]));
@@ -145,7 +145,7 @@ test("reads go on while a write is stuck", () => {
   assert.equal(stuck.answered, false);
 });
 
-test("the records come in a buffer that is the reader's alone", () => {
+test("returns records in a buffer that the reader owns", () => {
   const stage = filled();
   const first = stage.fetch(0).records;
   first.fill(0);

@@ -5,7 +5,7 @@ import { stampBaseOffset, stampLeaderEpoch } from "../../../protocol/src/kafka/r
 import { ReplicaSet } from "../../support/replica-set.ts";
 import { batchOf, partition } from "./stage.ts";
 
-/** As a leader of this epoch has it. */
+/** Builds a batch as a leader would have stored it. */
 function stored(values: readonly string[], baseOffset: number, leaderEpoch = 0): Uint8Array {
   const bytes = batchOf(values);
   stampBaseOffset(bytes, 0, baseOffset);
@@ -24,8 +24,8 @@ function send(
   return set.node(2).ask(partition, "replicate", { ...marks, from, batches, ...more });
 }
 
-describe("what a follower appends", () => {
-  test("batches as they are, several in one message, and it says where it stands", () => {
+describe("appending on a follower", () => {
+  test("stores several batches from one message unchanged, and replies with its position", () => {
     const set = new ReplicaSet();
     const batches = Buffer.concat([stored(["a", "b"], 0), stored(["c"], 2)]);
     const expected = { errorCode: 0, endOffset: 3, lastEpoch: 0, logStartOffset: 0 };
@@ -33,7 +33,7 @@ describe("what a follower appends", () => {
     assert.deepEqual(Buffer.from(set.bytesOf(2)), batches);
   });
 
-  test("also where compaction has left gaps", () => {
+  test("accepts gaps left by compaction", () => {
     const set = new ReplicaSet();
     const batches = Buffer.concat([stored(["a"], 5), stored(["c"], 9)]);
     assert.equal(send(set, 0, batches).value.endOffset, 10);
@@ -74,7 +74,7 @@ describe("what a follower appends", () => {
     ["no batch", 1, new Uint8Array(100), {}, ErrorCode.CORRUPT_MESSAGE],
   ];
   for (const [what, from, batches, more, errorCode] of refusals) {
-    test(`not ${what}`, () => {
+    test(`rejects ${what}`, () => {
       const set = new ReplicaSet();
       assert.equal(send(set, 0, stored(["a"], 0)).value.errorCode, 0);
       const before = set.bytesOf(2);
@@ -84,7 +84,7 @@ describe("what a follower appends", () => {
     });
   }
 
-  test("not a batch in which a bit has changed on the way, nor what came before it in the message", () => {
+  test("rejects the whole message if one of its batches is corrupt", () => {
     const set = new ReplicaSet();
     const good = stored(["a"], 0);
     const bad = stored(["b"], 1);
@@ -96,8 +96,8 @@ describe("what a follower appends", () => {
   });
 });
 
-describe("when a follower says that it has something", () => {
-  test("under group when it is on disk, in the order asked", () => {
+describe("a follower's reply", () => {
+  test("waits for the sync under group, and keeps the request order", () => {
     const set = new ReplicaSet({ config: { "gofka.flush.policy": "group" } });
     set.node(2).disk.hold("datasync");
     const first = send(set, 0, stored(["a"], 0));
@@ -111,13 +111,13 @@ describe("when a follower says that it has something", () => {
     assert.deepEqual([refused.value.errorCode, refused.value.endOffset], [1, 2]);
   });
 
-  test("under auto when it is written", () => {
+  test("only waits for the write under auto", () => {
     const set = new ReplicaSet();
     set.node(2).disk.hold("datasync");
     assert.equal(send(set, 0, stored(["a"], 0)).answered, true);
   });
 
-  test("not when its disk has failed, and the leader counts it no further", () => {
+  test("is a storage error once its disk has failed", () => {
     const set = new ReplicaSet({ config: { "gofka.flush.policy": "group" } });
     set.node(2).disk.failNext("datasync", "EIO");
     const { value } = send(set, 0, stored(["a"], 0));
@@ -125,7 +125,7 @@ describe("when a follower says that it has something", () => {
     assert.equal(send(set, 1, stored(["a"], 1)).value.errorCode, ErrorCode.KAFKA_STORAGE_ERROR);
   });
 
-  test("a full disk is told, and what came is taken when there is room", () => {
+  test("reports a full disk, and the retry succeeds when there is room", () => {
     const set = new ReplicaSet();
     set.node(2).disk.failNext("write", "ENOSPC");
     const { value } = send(set, 0, stored(["a"], 0));
@@ -134,12 +134,12 @@ describe("when a follower says that it has something", () => {
   });
 });
 
-describe("a follower with a damaged place in its log", () => {
+describe("a follower with a damaged batch", () => {
   for (const [what, recoveryPoint] of [
     ["lost by a power cut", 0],
     ["that has gone bad on disk", 4],
   ] as const) {
-    test(`${what} has all from there on sent anew`, () => {
+    test(`fetches everything again from a batch ${what}`, () => {
       const set = new ReplicaSet();
       const places = ["a", "b", "c", "d"].map((value) => {
         const position = set.bytesOf(1).length;
@@ -167,7 +167,7 @@ describe("a follower of a compacted log", () => {
   const small = { "cleanup.policy": "compact", "internal.segment.bytes": `${2 * batchBytes}` };
 
   for (const policy of ["auto", "group"]) {
-    test(`that has lost the end of a segment, and not the next one, has all sent anew (${policy})`, () => {
+    test(`fetches everything again after losing the end of a segment but not the next segment (${policy})`, () => {
       const set = new ReplicaSet({ config: { ...small, "gofka.flush.policy": policy } });
       for (const value of ["a", "b", "c", "d", "e"]) set.produce([value]);
       set.copyAll();
@@ -182,7 +182,7 @@ describe("a follower of a compacted log", () => {
     });
   }
 
-  test("keeps what lies behind gaps that its leader has, too, when it was killed", () => {
+  test("keeps the batches after gaps that its leader has too, after being killed", () => {
     const set = new ReplicaSet({ config: small });
     const batches = [0, 3, 7, 12, 20].map((offset) => stored(["a"], offset));
     assert.equal(send(set, 0, Buffer.concat(batches)).value.endOffset, 21);
@@ -192,7 +192,7 @@ describe("a follower of a compacted log", () => {
     assert.equal(set.node(2).take("replicaFailed").length, 0);
   });
 
-  test("keeps what it has when it leads, and what it had led with when it follows again", () => {
+  test("keeps its log when it becomes the leader, and when it follows again", () => {
     const set = new ReplicaSet({ config: small });
     for (const value of ["a", "b", "c", "d"]) set.produce([value]);
     set.copyAll();
@@ -208,7 +208,7 @@ describe("a follower of a compacted log", () => {
   });
 });
 
-test("a leader that has lost power leads up to the first batch that is gone, and others can follow", () => {
+test("a leader that lost power keeps its log up to the first missing batch, and others can follow it", () => {
   const set = new ReplicaSet();
   for (const value of ["a", "b", "c"]) set.produce([value]);
   set.copyAll();
@@ -221,8 +221,8 @@ test("a leader that has lost power leads up to the first batch that is gone, and
   assert.deepEqual([set.fetch(0).errorCode, set.highWatermark], [0, 1]);
 });
 
-describe("what else follows the leader", () => {
-  test("the log start, up to the high watermark, with or without records", () => {
+describe("the log start on a follower", () => {
+  test("follows the leader's up to the high watermark, with or without records", () => {
     const set = new ReplicaSet();
     const batches = Buffer.concat([stored(["a"], 0), stored(["b"], 1)]);
     const at = { highWatermark: 1, logStartOffset: 2 };
@@ -231,7 +231,7 @@ describe("what else follows the leader", () => {
     assert.equal(send(set, 2, nothing, { ...at, highWatermark: 2 }).value.logStartOffset, 2);
   });
 
-  test("DeleteRecords is answered when everybody who is in sync has let go of them", () => {
+  test("must move on every in-sync replica before DeleteRecords returns", () => {
     const set = new ReplicaSet();
     set.produce(["a"]);
     set.produce(["b"]);

@@ -2,7 +2,7 @@ import { strict as assert } from "node:assert";
 import { test } from "node:test";
 import { HighWatermark } from "../../../src/actors/partition/replica.ts";
 
-test("it only moves forward", () => {
+test("the high watermark only moves forward", () => {
   const highWatermark = new HighWatermark(10, 1_000);
   assert.equal(highWatermark.advance(10, 5), false);
   assert.equal(highWatermark.advance(12, 200), true);
@@ -11,7 +11,7 @@ test("it only moves forward", () => {
   assert.equal(highWatermark.bytes, 1_200);
 });
 
-test("bytes since an offset are exact at batch ends and too high elsewhere, never too low", () => {
+test("the bytes since an offset are exact at batch ends, and never underestimated", () => {
   const highWatermark = new HighWatermark(0, 0);
   for (let i = 1; i <= 1_000; i++) highWatermark.advance(i * 10, 100);
   const since = (offset: number): number => highWatermark.bytes - highWatermark.bytesAt(offset);

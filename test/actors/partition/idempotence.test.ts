@@ -8,7 +8,7 @@ const STALE_EPOCH = 47;
 const SEQUENCE_MAX = 0x7fff_ffff;
 
 type Sent = readonly [producerId: number, epoch: number, sequence: number, count: number];
-/** An offset, or the error as a negative number. */
+/** The expected result is an offset, or a negated error code. */
 type Step = readonly [sent: Sent, answer: number];
 
 function send(stage: Stage, [producerId, producerEpoch, baseSequence, count]: Sent): number {
@@ -103,7 +103,7 @@ for (const [why, steps] of tables) {
   });
 }
 
-test("what a producer sent is known after a restart, and after a crash", () => {
+test("remembers producer sequences after a restart and after a crash", () => {
   const stage = new Stage();
   for (let i = 0; i < 6; i++) send(stage, [1, 0, i, 1]);
   const crashed = stage.restart();
@@ -116,7 +116,7 @@ test("what a producer sent is known after a restart, and after a crash", () => {
   assert.equal(send(closed, [1, 0, 7, 1]), 7);
 });
 
-test("a duplicate of a batch that waits for its sync waits with it", () => {
+test("acknowledges a duplicate only once the original is synced", () => {
   const stage = new Stage();
   stage.harness.disk.hold("datasync");
   const options = { producerId: 1, producerEpoch: 0, baseSequence: 0 };
@@ -129,7 +129,7 @@ test("a duplicate of a batch that waits for its sync waits with it", () => {
   assert.equal(stage.fetch(0).highWatermark, 1);
 });
 
-test("five in flight at once are checked in the order of arrival", () => {
+test("checks five in-flight batches in arrival order", () => {
   const stage = new Stage();
   stage.harness.disk.hold("write");
   const asked = [0, 1, 2, 4, 3].map((baseSequence) =>
@@ -142,7 +142,7 @@ test("five in flight at once are checked in the order of arrival", () => {
   );
 });
 
-test("a duplicate in a LogAppendTime topic is told the first time", () => {
+test("returns the first append time for a duplicate in a LogAppendTime topic", () => {
   const stage = new Stage({ config: { "message.timestamp.type": "LogAppendTime" } });
   const options = { producerId: 1, producerEpoch: 0, baseSequence: 0 };
   stage.produce(batchOf(["a"], options));
@@ -150,7 +150,7 @@ test("a duplicate in a LogAppendTime topic is told the first time", () => {
   assert.equal(stage.produce(batchOf(["a"], options)).value.logAppendTimeMs, NOW_MS);
 });
 
-test("a duplicate is told the time of the first append, which is its records' own", () => {
+test("returns the original batch's timestamp for a duplicate in a CreateTime topic", () => {
   const stage = new Stage();
   const options = { producerId: 1, producerEpoch: 0, baseSequence: 0 };
   const first = stage.produce(batchOf(["a"], options)).value;
@@ -160,7 +160,7 @@ test("a duplicate is told the time of the first append, which is its records' ow
   assert.equal(again.logAppendTimeMs, producers[0]!.lastTimestampMs);
 });
 
-test("a refusal tells where the log starts, but not of a broken batch", () => {
+test("returns the log start offset with an error, except for a corrupt batch", () => {
   const stage = new Stage();
   stage.produce(batchOf(["a"], { producerId: 1, producerEpoch: 0, baseSequence: 0 }));
   const gap = batchOf(["a"], { producerId: 1, producerEpoch: 0, baseSequence: 9 });
@@ -170,7 +170,7 @@ test("a refusal tells where the log starts, but not of a broken batch", () => {
   assert.equal(stage.produce(broken).value.logStartOffset, -1);
 });
 
-test("idle producers are forgotten, those that write are not", () => {
+test("expires idle producers and keeps active ones", () => {
   const stage = new Stage();
   send(stage, [1, 0, 0, 1]);
   send(stage, [2, 0, 0, 1]);
@@ -187,6 +187,6 @@ test("idle producers are forgotten, those that write are not", () => {
     ]),
     [[2, 0, 30]],
   );
-  // Unknown again: it may begin anywhere.
+  // An expired producer may start at any sequence.
   assert.equal(send(stage, [1, 0, 55, 1]), 32);
 });

@@ -10,8 +10,8 @@ function proposed(set: ReplicaSet): number[][] {
   return set.proposals().map(({ newIsr }) => newIsr.map(({ brokerId }) => brokerId));
 }
 
-describe("who joins the in-sync set", () => {
-  test("a follower that has caught up is proposed, with the run of its broker", () => {
+describe("joining the in-sync set", () => {
+  test("proposes a follower that has caught up, with its broker epoch", () => {
     const set = new ReplicaSet({ isr: [1, 2] });
     const produced = set.produce(["a"]);
     set.copy(2);
@@ -27,7 +27,7 @@ describe("who joins the in-sync set", () => {
     assert.equal(partitionEpoch, 0);
   });
 
-  test("not before it has all up to the high watermark", () => {
+  test("waits until the follower has reached the high watermark", () => {
     const set = new ReplicaSet({ isr: [1, 2] });
     set.produce(["a"]);
     set.produce(["b"]);
@@ -36,13 +36,13 @@ describe("who joins the in-sync set", () => {
     assert.deepEqual(proposed(set), []);
   });
 
-  test("not before it has all up to the start of the epoch, though the high watermark is lower", () => {
+  test("waits until the follower has reached the start of the epoch, even if the high watermark is lower", () => {
     const set = new ReplicaSet({ isr: [1, 2] });
     set.produce(["a"]);
     set.copy(2);
     set.produce(["b"]);
     set.copy(2);
-    // Node 2 does not know yet that both are committed, for node 1 counts and is silent.
+    // Node 2 can't commit the two records yet, because node 1 is still in sync and silent.
     set.kill(1);
     set.elect(2);
     set.report(3, { endOffset: 1 });
@@ -51,7 +51,7 @@ describe("who joins the in-sync set", () => {
     assert.deepEqual(proposed(set), [[2, 1, 3]]);
   });
 
-  test("while it is proposed the larger set counts, and afterwards what the controller says", () => {
+  test("waits for the larger set while it's proposed, and then for the set that the controller commits", () => {
     const set = new ReplicaSet({ isr: [1, 2] });
     set.copy(3);
     assert.deepEqual(proposed(set), [[1, 2, 3]]);
@@ -62,7 +62,7 @@ describe("who joins the in-sync set", () => {
     assert.equal(produced.answered, true, "it certainly is not");
   });
 
-  test("a proposal counts as failed when it does not come into force", () => {
+  test("reports a rejected proposal to the broker", () => {
     const set = new ReplicaSet({ isr: [1, 2] });
     const refused = () => set.node(set.leaderId).take("isrRefused").length;
     set.copy(3);
@@ -73,7 +73,7 @@ describe("who joins the in-sync set", () => {
     assert.equal(refused(), 0);
   });
 
-  test("a refused one is proposed again after a while, also if it has nothing more to say", () => {
+  test("proposes a rejected follower again after a backoff, even without a new report", () => {
     const set = new ReplicaSet({ isr: [1, 2] });
     set.copy(3);
     set.refuseProposal(ErrorCode.INELIGIBLE_REPLICA);
@@ -83,7 +83,7 @@ describe("who joins the in-sync set", () => {
     assert.deepEqual(proposed(set), [[1, 2, 3]]);
   });
 
-  test("one that is gone is proposed less and less, and never beside one that is there", () => {
+  test("backs off for a dead follower, and never proposes it together with a live one", () => {
     const set = new ReplicaSet({ isr: [1] });
     set.copy(2);
     set.refuseProposal(ErrorCode.INELIGIBLE_REPLICA);
@@ -102,7 +102,7 @@ describe("who joins the in-sync set", () => {
     assert.ok(proposals >= 3 && proposals <= 7, `${proposals} proposals in a minute`);
   });
 
-  test("a proposal without an answer is made again; whether it was granted the metadata says", () => {
+  test("retries a proposal that timed out, and takes the result from the metadata", () => {
     const set = new ReplicaSet({ isr: [1, 2] });
     set.copy(3);
     set.refuseProposal(ErrorCode.REQUEST_TIMED_OUT);
@@ -117,7 +117,7 @@ describe("who joins the in-sync set", () => {
     assert.equal(produced.answered, true);
   });
 
-  test("under a steady load the high watermark waits a moment for who is near", () => {
+  test("under steady load, holds the high watermark briefly for a follower that is close", () => {
     const set = new ReplicaSet({ isr: [1], config: { "gofka.flush.policy": "os" } });
     set.produce(["a"]);
     set.copy(2);
@@ -136,8 +136,8 @@ describe("who joins the in-sync set", () => {
   });
 });
 
-describe("who leaves it", () => {
-  test("one that has not caught up for replica.lag.time.max.ms", () => {
+describe("leaving the in-sync set", () => {
+  test("removes a follower that hasn't caught up for replica.lag.time.max.ms", () => {
     const set = new ReplicaSet();
     const produced = set.produce(["a"]);
     set.copy(2);
@@ -150,7 +150,7 @@ describe("who leaves it", () => {
     assert.equal(produced.answered, true);
   });
 
-  test("the time of a follower that has everything begins when there is more", () => {
+  test("starts the lag clock of a caught-up follower at the next append", () => {
     const set = new ReplicaSet();
     set.copyAll();
     set.advance(10 * LAG_MS);
@@ -160,7 +160,7 @@ describe("who leaves it", () => {
     assert.deepEqual(proposed(set), []);
   });
 
-  test("one that is always a little behind stays", () => {
+  test("keeps a follower that is always slightly behind", () => {
     const set = new ReplicaSet();
     set.produce(["0"]);
     for (let second = 0; second < 60; second++) {
@@ -174,7 +174,7 @@ describe("who leaves it", () => {
     assert.deepEqual(proposed(set), []);
   });
 
-  test("one that the controller has taken out comes again when it hears of that", () => {
+  test("takes back a follower that the controller removed once it reports again", () => {
     const set = new ReplicaSet();
     set.copyAll();
     set.advance(10_000);
@@ -185,7 +185,7 @@ describe("who leaves it", () => {
     assert.deepEqual(proposed(set), [[1, 2, 3]]);
   });
 
-  test("and if it heard before its leader did, though it has no more to say", () => {
+  test("takes it back even if it reported before the leader saw the removal", () => {
     const set = new ReplicaSet({ config: { "min.insync.replicas": "2" } });
     set.copyAll();
     set.advance(10_000);
@@ -200,7 +200,7 @@ describe("who leaves it", () => {
     assert.deepEqual(set.isr, [1, 2, 3]);
   });
 
-  test("who was fenced does not hold up the high watermark", () => {
+  test("doesn't hold the high watermark for a fenced follower", () => {
     const set = new ReplicaSet();
     set.copyAll();
     set.kill(3);
@@ -215,7 +215,7 @@ describe("who leaves it", () => {
 describe("min.insync.replicas", () => {
   const config = { "min.insync.replicas": "2" };
 
-  test("is looked at before anything is written, for acks=all alone", () => {
+  test("is checked before the append, and only for acks=all", () => {
     const set = new ReplicaSet({ isr: [1], config });
     assert.equal(set.produce(["a"]).value.errorCode, ErrorCode.NOT_ENOUGH_REPLICAS);
     assert.equal(set.bytesOf(1).length, 0);
@@ -223,7 +223,7 @@ describe("min.insync.replicas", () => {
     assert.equal(set.produce(["a"], { acks: 0 }).value.errorCode, ErrorCode.NONE);
   });
 
-  test("is looked at afterwards, and the high watermark stands still meanwhile", () => {
+  test("is checked again after the append, and holds back the high watermark", () => {
     const set = new ReplicaSet({ config });
     const produced = set.produce(["a"]);
     set.setIsr([1]);
@@ -233,7 +233,7 @@ describe("min.insync.replicas", () => {
     assert.equal(set.highWatermark, 1, "it was written all the same");
   });
 
-  test("a coordinator waits, for it cannot take back what may still be committed", () => {
+  test("keeps a coordinator waiting, because its records may still be committed", () => {
     const set = new ReplicaSet({ config, topicName: "__consumer_offsets" });
     const produced = set.produce(["a"]);
     set.setIsr([1]);
@@ -242,19 +242,19 @@ describe("min.insync.replicas", () => {
     assert.equal(produced.value.errorCode, ErrorCode.NONE);
   });
 
-  test("may be lowered while producers wait", () => {
+  test("can be lowered at runtime", () => {
     const set = new ReplicaSet({ isr: [1], config });
     set.configure({});
     assert.equal(set.produce(["a"]).value.errorCode, ErrorCode.NONE);
   });
 });
 
-describe("what a leader does not believe", () => {
+describe("a leader ignores a report", () => {
   const at = { brokerEpoch: 1, leaderEpoch: 0, endOffset: 1, logStartOffset: 0 };
   const told = (set: ReplicaSet, more: Partial<typeof at> & { brokerId: number }): void =>
     set.node(1).tell(partition, "replicaAt", { ...at, ...more });
 
-  test("more than it has itself, with one line in the log", () => {
+  test("past its own log end, and logs one warning", () => {
     const set = new ReplicaSet({ isr: [1, 2] });
     const produced = set.produce(["a"]);
     told(set, { brokerId: 2, endOffset: 7 });
@@ -263,7 +263,7 @@ describe("what a leader does not believe", () => {
     assert.equal(warned.length, 1);
   });
 
-  test("a broker that has no replica, an earlier run of one that has, another epoch", () => {
+  test("from a broker that isn't a replica, an old broker epoch, or another leader epoch", () => {
     const set = new ReplicaSet({ isr: [1, 2] });
     const produced = set.produce(["a"]);
     told(set, { brokerId: 9 });

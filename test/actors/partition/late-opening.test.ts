@@ -1,4 +1,4 @@
-// A partition for which there is no room when it is to open.
+// Opening a partition on a full disk.
 
 import { strict as assert } from "node:assert";
 import { test } from "node:test";
@@ -8,7 +8,7 @@ import { batchOf, DIRECTORY, partition, Stage } from "./stage.ts";
 
 const takesRoom = new Set(["create", "write", "makeDirectory"]);
 
-/** The operation of this number, of those that take room, finds none. */
+/** Fails the nth disk operation that needs space with ENOSPC. */
 function withoutRoomAt(number: number): Stage {
   let seen = -1;
   const matches = ({ operation }: DiskRequest): boolean =>
@@ -16,7 +16,7 @@ function withoutRoomAt(number: number): Stage {
   return new Stage({ prepare: ({ disk }) => disk.failNext(matches, "ENOSPC") });
 }
 
-test("it opens when there is room, whatever it was that found none", () => {
+test("opens once there is room, whichever operation ran out of space", () => {
   let late = 0;
   for (let number = 0; ; number++) {
     const stage = withoutRoomAt(number);
@@ -29,7 +29,7 @@ test("it opens when there is room, whatever it was that found none", () => {
     harness.advance(2_000);
     assert.equal(harness.take("openedLate").length, 1);
     assert.equal(stage.produced(["b"]), 0, `operation ${number}`);
-    // A power cut must not take the directory with what was acknowledged.
+    // The directory's name must be synced, or a power failure could lose acknowledged records.
     const { requests } = harness.disk;
     const made = requests.indexOf(`makeDirectory ${DIRECTORY}`);
     assert.ok(made >= 0 && requests.lastIndexOf("syncDirectory /data") > made);
@@ -37,7 +37,7 @@ test("it opens when there is room, whatever it was that found none", () => {
   assert.ok(late >= 4, `${late} operations`);
 });
 
-test("it stays closed once it was closed or removed", () => {
+test("stops retrying once the partition is closed or removed", () => {
   for (const end of ["close", "remove"] as const) {
     const stage = new Stage({ prepare: ({ disk }) => disk.failNext("makeDirectory", "ENOSPC") });
     assert.equal(stage.harness.ask(partition, "opened", {}).value.ok, false);

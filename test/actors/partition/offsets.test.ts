@@ -20,14 +20,14 @@ function filled(): Stage {
   return stage;
 }
 
-test("latest and earliest are places: they have no timestamp", () => {
+test("returns the latest and earliest offsets without a timestamp", () => {
   const stage = filled();
   assert.deepEqual(stage.listOffset(-1), { ...NONE, timestamp: -1, offset: 5, leaderEpoch: 3 });
   assert.deepEqual(stage.listOffset(-2), { ...NONE, timestamp: -1, offset: 0, leaderEpoch: 3 });
   assert.deepEqual(stage.listOffset(-4), { ...NONE, timestamp: -1, offset: 0, leaderEpoch: 3 });
 });
 
-test("latest is what can be read, not what is written", () => {
+test("returns the high watermark as the latest offset, not the log end", () => {
   const stage = filled();
   stage.harness.disk.hold("datasync");
   stage.produce(batchOf(["x"]));
@@ -37,7 +37,7 @@ test("latest is what can be read, not what is written", () => {
   assert.equal(stage.listOffset(-1).offset, 6);
 });
 
-test("a time finds the first record that is not older, inside its batch", () => {
+test("finds the first record at or after a timestamp, even inside a batch", () => {
   const stage = filled();
   const found = (delta: number, offset: number, timestamp: number) =>
     assert.deepEqual(stage.listOffset(NOW_MS + delta), {
@@ -55,19 +55,19 @@ test("a time finds the first record that is not older, inside its batch", () => 
   assert.deepEqual(stage.listOffset(NOW_MS + 21), nothing);
 });
 
-test("a record that is not visible yet is not found", () => {
+test("doesn't find a record above the high watermark", () => {
   const stage = filled();
   stage.harness.disk.hold("datasync");
   stage.produce(buildBatch([record("late", { timestampMs: NOW_MS + 100 })]));
   assert.deepEqual(stage.listOffset(NOW_MS + 50), nothing);
-  // As Kafka: the largest timestamp of all is not that of a visible record.
+  // As in Kafka, there's no result while the record with the largest timestamp is uncommitted.
   assert.deepEqual(stage.listOffset(-3), nothing);
   stage.harness.disk.open();
   assert.equal(stage.listOffset(NOW_MS + 50).offset, 5);
   assert.equal(stage.listOffset(-3).offset, 5);
 });
 
-test("the largest timestamp is that of a record, and the first one that has it", () => {
+test("returns the first record with the largest timestamp", () => {
   const stage = filled();
   stage.produce(buildBatch([record("again", { timestampMs: NOW_MS + 20 })]));
   assert.deepEqual(stage.listOffset(-3), {
@@ -78,7 +78,7 @@ test("the largest timestamp is that of a record, and the first one that has it",
   });
 });
 
-test("LogAppendTime batches are searched by the time we gave them", () => {
+test("searches LogAppendTime batches by their append time", () => {
   const stage = new Stage({ config: { "message.timestamp.type": "LogAppendTime" } });
   stage.produced(["a"]);
   stage.harness.advance(1_000);
@@ -88,7 +88,7 @@ test("LogAppendTime batches are searched by the time we gave them", () => {
   assert.deepEqual(stage.listOffset(NOW_MS + 1_001), nothing);
 });
 
-test("an empty log has ends, and nothing between them", () => {
+test("returns offset 0 for both ends of an empty log, and nothing for a timestamp", () => {
   const stage = new Stage();
   assert.deepEqual(stage.listOffset(-1), { ...NONE, timestamp: -1, offset: 0, leaderEpoch: 3 });
   assert.deepEqual(stage.listOffset(-2), { ...NONE, timestamp: -1, offset: 0, leaderEpoch: 3 });
@@ -96,14 +96,14 @@ test("an empty log has ends, and nothing between them", () => {
   assert.deepEqual(stage.listOffset(0), nothing);
 });
 
-test("nothing is tiered", () => {
+test("returns nothing for the tiered storage timestamps", () => {
   const stage = filled();
   for (const timestamp of [-5, -6]) {
     assert.deepEqual(stage.listOffset(timestamp), nothing);
   }
 });
 
-test("each special timestamp since its version, and no others", () => {
+test("accepts each special timestamp from its version on, and rejects unknown ones", () => {
   const stage = filled();
   const since: readonly (readonly [timestamp: number, version: number])[] = [
     [-1, 1],
@@ -123,7 +123,7 @@ test("each special timestamp since its version, and no others", () => {
   assert.equal(stage.listOffset(-7).errorCode, ErrorCode.UNSUPPORTED_VERSION);
 });
 
-test("ListOffsets and OffsetForLeaderEpoch check the epoch that the client names", () => {
+test("ListOffsets and OffsetForLeaderEpoch check the client's leader epoch", () => {
   const stage = filled();
   const epochs: readonly (readonly [number, ErrorCode])[] = [
     [3, ErrorCode.NONE],
@@ -140,7 +140,7 @@ test("ListOffsets and OffsetForLeaderEpoch check the epoch that the client names
   }
 });
 
-test("where an epoch ended", () => {
+test("returns the end offset of a leader epoch", () => {
   const stage = new Stage({ settings: { role: leader(2) } });
   stage.produced(["a", "b"]);
   stage.configure({}, 5);

@@ -19,7 +19,7 @@ import {
   topicConfig,
 } from "./stage.ts";
 
-test("what the logs of a worker keep of their old segments shares one bound of each kind", (t) => {
+test("the logs of a worker share their caches", (t) => {
   const created = t.mock.method(Log, "create");
   const { harness } = new Stage();
   const settings = { ...newPartition, topicId: TOPIC_ID, topicName: "orders", index: 1 };
@@ -31,7 +31,7 @@ test("what the logs of a worker keep of their old segments shares one bound of e
   }
 });
 
-test("whoever comes before the log is open is answered after, in order", () => {
+test("holds requests until the log is open, and then serves them in order", () => {
   const stage = new Stage({ prepare: ({ disk }) => disk.hold("create") });
   const opened = stage.harness.ask(partition, "opened", {});
   const first = stage.produce(batchOf(["a"]));
@@ -48,7 +48,7 @@ test("whoever comes before the log is open is answered after, in order", () => {
   assert.equal(described.value.errorCode, ErrorCode.NONE);
 });
 
-test("too many that wait for the log are sent away to try again", () => {
+test("rejects requests with a retriable error once too many are held", () => {
   const stage = new Stage({ prepare: ({ disk }) => disk.hold("create") });
   for (let i = 0; i < 10_000; i++) stage.harness.ask(partition, "describeLog", {});
   assert.equal(stage.fetch(0).errorCode, ErrorCode.NOT_LEADER_OR_FOLLOWER);
@@ -56,7 +56,7 @@ test("too many that wait for the log are sent away to try again", () => {
   assert.equal(refused.errorCode, ErrorCode.NOT_LEADER_OR_FOLLOWER);
 });
 
-test("a log that does not open answers every request with a storage error", () => {
+test("returns a storage error for every request if the log fails to open", () => {
   const stage = new Stage({ prepare: ({ disk }) => disk.failNext("create", "EIO") });
   const { harness } = stage;
   const opened = harness.ask(partition, "opened", {}).value;
@@ -75,7 +75,7 @@ test("a log that does not open answers every request with a storage error", () =
   assert.equal(harness.ask(partition, "close", {}).value.clean, false);
 });
 
-test("the checkpoints keep what they said of a log that does not open", () => {
+test("keeps the checkpointed offsets of a log that fails to open", () => {
   const stage = new Stage({
     prepare: ({ disk }) => disk.failNext("create", "EIO"),
     settings: { recoveryPoint: 17, logStartOffset: 5 },
@@ -84,7 +84,7 @@ test("the checkpoints keep what they said of a log that does not open", () => {
   assert.deepEqual([recoveryPoint, logStartOffset], [17, 5]);
 });
 
-test("what was acknowledged is there after a crash, and is on disk before it is served", () => {
+test("recovers acknowledged records after a crash, and syncs them before serving them", () => {
   const stage = new Stage();
   stage.produced(["a", "b"]);
   stage.produced(["c"]);
@@ -94,21 +94,21 @@ test("what was acknowledged is there after a crash, and is on disk before it is 
   assert.equal(crashed.produced(["d"]), 3);
 });
 
-test("what is not known to be on disk is written again after a crash where acks mean the disk", () => {
+test("rewrites unsynced records after a crash if the flush policy promises a sync", () => {
   const writesIn = (settings: Partial<PartitionSettings>, config = {}): readonly string[] => {
     const stage = new Stage();
     stage.produced(["a", "b"]);
     const { requests } = stage.restart(settings, config).harness.disk;
     return requests.filter((each) => each.endsWith(LOG_FILE) && /^(write|datasync) /.test(each));
   };
-  // A process that was killed while a sync failed has left no mark of it.
+  // A process that was killed during a failed sync leaves no marker of the failure.
   assert.deepEqual(writesIn({}), [`write ${LOG_FILE}`, `datasync ${LOG_FILE}`]);
   assert.deepEqual(writesIn({ recoveryPoint: 2 }), []);
   assert.deepEqual(writesIn({ cleanStart: true, recoveryPoint: 2 }), []);
   assert.deepEqual(writesIn({}, { "gofka.flush.policy": "os" }), [`datasync ${LOG_FILE}`]);
 });
 
-test("an opening after a crash waits for what it found to be on disk; the recovery point follows later", () => {
+test("syncs recovered records while opening, and moves the recovery point later", () => {
   const stage = new Stage();
   stage.produced(["a", "b"]);
   const { harness } = stage.restart();
@@ -121,7 +121,7 @@ test("an opening after a crash waits for what it found to be on disk; the recove
   assert.ok(harness.disk.requests.some((each) => each.includes("leader-epoch-checkpoint")));
 });
 
-test("a torn tail is cut off, and said so", () => {
+test("truncates a torn tail and logs it", () => {
   const stage = new Stage();
   stage.produced(["a", "b"]);
   const files = new DiskByHand(stage.disk);
@@ -134,7 +134,7 @@ test("a torn tail is cut off, and said so", () => {
   assert.equal(told?.fields["tornBytes"], 40);
 });
 
-test("damage behind which there are whole batches is kept, told, and read around", () => {
+test("keeps and logs damage that is followed by whole batches, and reads around it", () => {
   const stage = new Stage();
   for (const value of ["a", "b", "c"]) stage.produced([value]);
   const files = new DiskByHand(stage.disk);
@@ -153,7 +153,7 @@ test("damage behind which there are whole batches is kept, told, and read around
   );
 });
 
-test("a namesake's directory is waited for, and never taken over", () => {
+test("waits for the directory of a deleted topic with the same name to be moved away", () => {
   const disk = memoryDisk();
   const files = new DiskByHand(disk);
   files.makeDirectory(DIRECTORY);
@@ -189,7 +189,7 @@ test("a namesake's directory is waited for, and never taken over", () => {
   assert.ok(files.readText(`${DIRECTORY}/partition.metadata`)?.includes(TOPIC_ID));
 });
 
-test("a partition whose namesake is of a newer topic does not wait for it to go", () => {
+test("doesn't wait for a directory that belongs to a newer topic with the same name", () => {
   const disk = memoryDisk();
   const files = new DiskByHand(disk);
   files.makeDirectory(DIRECTORY);
@@ -207,7 +207,7 @@ test("a partition whose namesake is of a newer topic does not wait for it to go"
   assert.equal(opened.value.ok, false);
 });
 
-test("a namesake that does not go leaves the partition failed, and its own files alone", () => {
+test("fails to open if another topic's directory stays, and leaves its files alone", () => {
   const disk = memoryDisk();
   const files = new DiskByHand(disk);
   files.makeDirectory(DIRECTORY);

@@ -23,7 +23,7 @@ const noise = (length: number): string => {
   }).join("");
 };
 
-test("offsets are dense in the order of arrival, and the leader epoch is stamped", () => {
+test("assigns consecutive offsets in arrival order, and stamps the leader epoch", () => {
   const stage = new Stage();
   assert.equal(stage.produced(["a", "b", "c"]), 0);
   assert.equal(stage.produced(["d"]), 3);
@@ -34,7 +34,7 @@ test("offsets are dense in the order of arrival, and the leader epoch is stamped
   assert.ok(isCrcRight(records));
 });
 
-test("the reply tells where the batch and the log begin, and that the client's times stand", () => {
+test("replies with the base offset, the log start offset, and no append time", () => {
   assert.deepEqual(new Stage().produce(batchOf(["a"])).value, {
     errorCode: ErrorCode.NONE,
     baseOffset: 0,
@@ -45,7 +45,7 @@ test("the reply tells where the batch and the log begin, and that the client's t
   });
 });
 
-test("acks are -1, 0 or 1", () => {
+test("accepts only -1, 0 and 1 for acks", () => {
   const stage = new Stage();
   for (const acks of [-1, 0, 1]) {
     assert.equal(stage.produce(batchOf(["a"]), { acks }).value.errorCode, ErrorCode.NONE);
@@ -167,7 +167,7 @@ const refusedBatches: readonly Refused[] = [
 ];
 
 for (const { why, batch, error, config = {}, version = 13, recordErrors = [] } of refusedBatches) {
-  test(`refused, and nothing is appended: ${why}`, () => {
+  test(`rejects a batch without appending it: ${why}`, () => {
     const stage = new Stage({ config });
     const reply = stage.produce(batch(), { version }).value;
     assert.equal(reply.errorCode, error);
@@ -181,7 +181,7 @@ for (const { why, batch, error, config = {}, version = 13, recordErrors = [] } o
   });
 }
 
-test("LogAppendTime: our clock in the header, the checksum made anew, the reply says so", () => {
+test("LogAppendTime: stamps the broker's time, updates the checksum, and returns the time", () => {
   const stage = new Stage({ config: { "message.timestamp.type": "LogAppendTime" } });
   stage.harness.advance(5_000);
   const { logAppendTimeMs } = stage.produce(batchOf(["a", "b"])).value;
@@ -192,7 +192,7 @@ test("LogAppendTime: our clock in the header, the checksum made anew, the reply 
   assert.ok(isCrcRight(records));
 });
 
-test("a largest timestamp that the client got wrong is put right", () => {
+test("corrects a wrong maximum timestamp in the batch header", () => {
   const stage = new Stage();
   const batch = buildBatch([record("a"), record("b", { timestampMs: NOW_MS + 7 })]);
   writeInt64(batch, 35, -1);
@@ -225,7 +225,7 @@ for (const [setting, sent, stored] of codecs) {
   });
 }
 
-test("large compressed batches are inflated elsewhere, and the order of arrival is kept", () => {
+test("decompresses large batches in the job pool, and keeps the arrival order", () => {
   const stage = new Stage();
   const large = stage.produce(batchOf([noise(200_000)], { compression: "gzip" }));
   const small = stage.produce(batchOf(["small"]));
@@ -236,7 +236,7 @@ test("large compressed batches are inflated elsewhere, and the order of arrival 
   assert.equal(small.value.baseOffset, 1);
 });
 
-test("large lz4 batches are inflated on the spot, larger ones elsewhere", () => {
+test("decompresses large lz4 batches inline, and very large ones in the job pool", () => {
   const stage = new Stage();
   const large = stage.produce(batchOf([noise(200_000)], { compression: "lz4" }));
   assert.equal(large.value.errorCode, ErrorCode.NONE);
@@ -247,7 +247,7 @@ test("large lz4 batches are inflated on the spot, larger ones elsewhere", () => 
   assert.equal(larger.value.errorCode, ErrorCode.NONE);
 });
 
-test("a small batch that inflates to a lot is inflated elsewhere, too", () => {
+test("uses the job pool for a small batch with a large decompressed size", () => {
   const stage = new Stage();
   const produced = stage.produce(batchOf(["x".repeat(4_000_000)], { compression: "gzip" }));
   assert.equal(stage.jobs.waiting.length, 1);
@@ -255,7 +255,7 @@ test("a small batch that inflates to a lot is inflated elsewhere, too", () => {
   assert.equal(produced.value.errorCode, ErrorCode.NONE);
 });
 
-test("what a compressed batch may hold follows max.message.bytes", () => {
+test("limits the decompressed size in proportion to max.message.bytes", () => {
   const batch = batchOf(["x".repeat(80_000_000)], { compression: "zstd" });
   const byDefault = new Stage();
   const taken = byDefault.produce(batch.slice());
@@ -271,7 +271,7 @@ test("what a compressed batch may hold follows max.message.bytes", () => {
   );
 });
 
-test("large batches are recompressed elsewhere", () => {
+test("recompresses large batches in the job pool", () => {
   const stage = new Stage({ config: { "compression.type": "gzip" } });
   const produced = stage.produce(batchOf([noise(200_000)]));
   stage.jobs.release();

@@ -4,7 +4,7 @@ import { ErrorCode } from "../../../protocol/src/kafka/error-codes.ts";
 import { batchOf, partition, Stage } from "./stage.ts";
 import { ReplicaSet } from "../../support/replica-set.ts";
 
-test("acks=all waits until everybody who is in sync has the batch", () => {
+test("acks=all waits until every in-sync replica has the batch", () => {
   const set = new ReplicaSet();
   const produced = set.produce(["a"]);
   assert.equal(produced.answered, false);
@@ -18,7 +18,7 @@ test("acks=all waits until everybody who is in sync has the batch", () => {
   set.assertSameLogs(1, 2, 3);
 });
 
-test("acks=1 waits for the leader alone, acks=0 for nobody", () => {
+test("acks=1 waits only for the leader, and acks=0 doesn't wait", () => {
   const set = new ReplicaSet({ config: { "gofka.flush.policy": "group" } });
   set.node(1).disk.hold("datasync");
   const none = set.produce(["a"], { acks: 0 });
@@ -33,7 +33,7 @@ test("acks=1 waits for the leader alone, acks=0 for nobody", () => {
   assert.equal(set.highWatermark, 3);
 });
 
-test("a follower refuses clients, and a leader what only followers are told", () => {
+test("a follower rejects client requests, and a leader rejects replication", () => {
   const set = new ReplicaSet();
   const code = ErrorCode.NOT_LEADER_OR_FOLLOWER;
   assert.equal(set.produce(["a"], { at: 2 }).value.errorCode, code);
@@ -44,7 +44,7 @@ test("a follower refuses clients, and a leader what only followers are told", ()
   assert.equal(set.node(2).ask(partition, "replicaFetch", args).value.errorCode, code);
 });
 
-test("a follower that keeps up is sent what came in, which nobody needs when the producer is answered", () => {
+test("serves a follower that keeps up from the request's buffer, which is free once the producer is answered", () => {
   const set = new ReplicaSet();
   const batch = batchOf(["a"]);
   const produced = set.produce(batch);
@@ -57,13 +57,13 @@ test("a follower that keeps up is sent what came in, which nobody needs when the
   set.assertSameLogs(1, 2, 3);
 });
 
-test("small batches are read from the log, many at once", () => {
+test("reads small batches from the log, many at a time", () => {
   const set = new ReplicaSet();
   for (const value of ["a", "b", "c"]) set.produce([value]);
   assert.deepEqual(Stage.batches(set.take(2).reply), [0, 1, 2]);
 });
 
-test("a follower that is not in sync any more may still be sent the request of who is answered", () => {
+test("marks the request's buffer as in use if a follower that left the in-sync set may still need it", () => {
   const set = new ReplicaSet();
   const produced = set.produce(["a"]);
   set.take(2);

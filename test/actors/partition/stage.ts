@@ -1,4 +1,4 @@
-// A partition actor with a real durability actor over a disk in memory; everyone else is a puppet.
+// A partition actor and a real durability actor on an in-memory disk. All other actors are puppets.
 
 import { strict as assert } from "node:assert";
 import { durabilityActor } from "../../../src/actors/durability/durability.ts";
@@ -40,7 +40,7 @@ export function topicConfig(
   return resolveTopicSettings(brokerSettings, overrides, replicationFactor);
 }
 
-/** Jobs that end when the test lets them. */
+/** A job pool that runs its jobs only when the test releases them. */
 export class HeldJobs implements Jobs {
   private readonly runJob = jobRunner(recordBatchJobs);
   readonly waiting: { job: Job; done: (outcome: Outcome<Uint8Array>) => void }[] = [];
@@ -58,7 +58,7 @@ export type StageOptions = {
   readonly config?: Readonly<Record<string, string>>;
   readonly disk?: Disk;
   readonly settings?: Partial<PartitionSettings>;
-  /** Does things to the harness before the partition is there. */
+  /** Runs before the partition is spawned. */
   readonly prepare?: (harness: ActorHarness) => void;
 };
 
@@ -76,7 +76,7 @@ export function batchOf(values: readonly string[], options: BatchOptions = {}): 
   );
 }
 
-/** Node 1 is the only replica. */
+/** Returns a leader role with node 1 as the only replica. */
 export function leader(leaderEpoch: number): LeaderRole {
   return {
     leads: true,
@@ -88,7 +88,7 @@ export function leader(leaderEpoch: number): LeaderRole {
   };
 }
 
-/** What a consumer asks that knows of no epochs. */
+/** Fetch arguments of a consumer that doesn't use leader epochs. */
 export const plainFetch = {
   maxBytes: 1_000_000,
   wholeFirstBatch: true,
@@ -97,7 +97,7 @@ export const plainFetch = {
   readCommitted: false,
 };
 
-/** Settings of a partition of which nothing is known yet, beside its topic's. */
+/** Settings of a new partition, without the topic-specific ones. */
 export const newPartition = {
   nodeId: 1,
   index: 0,
@@ -150,7 +150,7 @@ export class Stage {
     });
   }
 
-  /** The same partition after the worker has died: unsynced bytes have survived. */
+  /** Restarts the partition as if its worker had died. Unsynced bytes survive. */
   restart(settings: Partial<PartitionSettings> = {}, config: StageOptions["config"] = {}): Stage {
     return new Stage({ config, disk: this.disk, settings });
   }
@@ -159,7 +159,7 @@ export class Stage {
     return this.harness.ask(partition, "produce", { batch, acks, produceVersion: version });
   }
 
-  /** Produces, expects success and tells the base offset. */
+  /** Produces a batch, asserts success, and returns the base offset. */
   produced(values: readonly string[], options: BatchOptions = {}): number {
     const { errorCode, baseOffset } = this.produce(batchOf(values, options)).value;
     assert.equal(errorCode, 0);

@@ -1,4 +1,5 @@
-// Transactions over a change of leaders: the next one knows from its log alone what is open and what was aborted.
+// Transactions across a change of leader. The new leader learns from its log alone which are open
+// or aborted.
 
 import { strict as assert } from "node:assert";
 import { test } from "node:test";
@@ -31,7 +32,7 @@ function committed(set: ReplicaSet) {
   return { stable: value.lastStableOffset, aborted };
 }
 
-test("an open transaction goes on with the next leader, who asks nobody", () => {
+test("a new leader continues an open transaction without asking the coordinator", () => {
   const set = new ReplicaSet();
   begin(set, 0, 8);
   end(set, false, 8);
@@ -60,7 +61,7 @@ test("an open transaction goes on with the next leader, who asks nobody", () => 
   set.assertSameLogs(1, 2, 3);
 });
 
-test("a marker that no follower has does not count, and may be lost with its leader", () => {
+test("a marker that no follower has isn't acknowledged, and can be lost with its leader", () => {
   const set = new ReplicaSet();
   begin(set, 0);
   set.copyAll();
@@ -71,7 +72,8 @@ test("a marker that no follower has does not count, and may be lost with its lea
   assert.equal(ended.value.errorCode, ErrorCode.NOT_LEADER_OR_FOLLOWER);
   set.copyAll();
   assert.deepEqual(committed(set), { stable: 0, aborted: [] });
-  // The coordinator tells the next leader. What node 1 had of it is cut off, and what it knew of it as well.
+  // The coordinator sends a marker to the new leader. Node 1 truncates its own marker, and the
+  // state that came with it.
   const again = end(set, true);
   set.copyAll();
   assert.equal(again.value.errorCode, 0);

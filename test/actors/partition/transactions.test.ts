@@ -14,7 +14,7 @@ type Sent = {
   readonly count?: number;
 };
 
-/** Sends a batch of a transaction, beginning with that sequence number. */
+/** Sends a transactional batch that starts at `sequence`. */
 function send(stage: Stage, sequence: number, sent: Sent = {}): Asked<ProduceReply> {
   const { producerId = 7, epoch: producerEpoch = 0, version = 12, count = 1 } = sent;
   const values = Array.from({ length: count }, (_, i) => `${producerId}/${sequence + i}`);
@@ -27,17 +27,17 @@ function send(stage: Stage, sequence: number, sent: Sent = {}): Asked<ProduceRep
   });
 }
 
-/** What the coordinator says to whoever asks at present. */
+/** Answers the pending verification as the coordinator. */
 function join(stage: Stage, errorCode: ErrorCode = 0): void {
   stage.harness.answer("joinTransaction", { errorCode });
 }
 
-/** An offset, or the error as a negative number. */
+/** Returns the base offset, or the negated error code. */
 function outcome({ value }: Asked<ProduceReply>): number {
   return value.errorCode === 0 ? value.baseOffset : -value.errorCode;
 }
 
-/** The first batch of a transaction, which the coordinator knows. */
+/** Sends the first batch of a transaction, and has the coordinator confirm it. */
 function begin(stage: Stage, sequence: number, sent: Sent = {}): number {
   const asked = send(stage, sequence, sent);
   join(stage);
@@ -61,7 +61,7 @@ function end(stage: Stage, isCommit: boolean, ended: Ended = {}): Asked<{ errorC
 const committed = { readCommitted: true };
 
 describe("last stable offset", () => {
-  test("is where the earliest open transaction began", () => {
+  test("is the first offset of the oldest open transaction", () => {
     const stage = new Stage();
     stage.produced(["plain"]);
     assert.equal(begin(stage, 0), 1);
@@ -78,7 +78,7 @@ describe("last stable offset", () => {
     assert.deepEqual(Stage.batches(all), [0, 1, 2, 3, 4, 5]);
   });
 
-  test("waits for the marker to be with everybody", () => {
+  test("advances only once the marker is committed", () => {
     const stage = new Stage();
     begin(stage, 0);
     stage.harness.disk.hold("datasync");
@@ -90,7 +90,7 @@ describe("last stable offset", () => {
     assert.equal(stage.fetch(0).lastStableOffset, 2);
   });
 
-  test("is known after a crash, and after a clean stop", () => {
+  test("is restored after a crash and after a clean shutdown", () => {
     const stage = new Stage();
     begin(stage, 0);
     stage.produced(["plain"]);
@@ -99,13 +99,13 @@ describe("last stable offset", () => {
     crashed.harness.ask(partition, "close", {});
     const closed = crashed.restart({ cleanStart: true, recoveryPoint: 2, highWatermark: 2 });
     assert.equal(closed.fetch(0).lastStableOffset, 0);
-    // The transaction goes on without anybody being asked.
+    // The transaction continues without another verification.
     assert.equal(outcome(send(closed, 1)), 2);
     end(closed, false);
     assert.deepEqual(abortedIn(closed, 0), [[7, 0]]);
   });
 
-  test("is what ListOffsets answers to read_committed", () => {
+  test("is the latest offset in ListOffsets for read_committed", () => {
     const stage = new Stage();
     stage.produced(["plain"]);
     begin(stage, 0);
@@ -120,7 +120,7 @@ describe("last stable offset", () => {
     assert.equal(latest(false), 2);
   });
 
-  test("wakes parked fetches of read_committed, and the high watermark the others", () => {
+  test("wakes parked read_committed fetches, while the high watermark wakes the others", () => {
     const stage = new Stage();
     for (const readCommitted of [true, false]) {
       const watcher = frontDoorRef(1);
@@ -131,7 +131,7 @@ describe("last stable offset", () => {
         .take("partitionReadable")
         .map(({ args }) => [args["readCommitted"], args["fetchableEnd"], args["bytes"] !== 0]);
     begin(stage, 0);
-    // There is nothing to wake for, and an answer would tell another high watermark.
+    // There's nothing to wake up for, but the next response needs the new high watermark.
     assert.deepEqual(told(), [
       [true, 0, false],
       [false, 1, true],
@@ -158,7 +158,7 @@ function abortedOf({ abortedTransactions }: FetchReply): unknown {
 }
 
 describe("aborted transactions", () => {
-  test("are told beside the records that they are among, to read_committed alone", () => {
+  test("are returned with their records, and only for read_committed", () => {
     const stage = new Stage();
     for (const [producerId, isCommit] of [
       [7, false],
@@ -177,7 +177,7 @@ describe("aborted transactions", () => {
     assert.equal(stage.fetch(0).abortedTransactions, null);
   });
 
-  test("are known after a crash and after a clean stop", () => {
+  test("are restored after a crash and after a clean shutdown", () => {
     const stage = new Stage();
     begin(stage, 0);
     end(stage, false);
@@ -193,18 +193,18 @@ describe("aborted transactions", () => {
     ]);
   });
 
-  test("are found out once for all who read at the same time, where nobody has kept them", () => {
+  test("are found with one scan for all concurrent readers if the index is missing", () => {
     const before = new Stage();
     begin(before, 0);
     end(before, false);
     before.harness.ask(partition, "close", {});
-    // Kafka has no such file for a segment without aborted transactions.
+    // Kafka writes no such file for a segment without aborted transactions.
     const path = LOG_FILE.replace(".log", ".txnindex");
     new DiskByHand(before.disk).do("unlink", { path });
     const stage = before.restart({ cleanStart: true, recoveryPoint: 2, highWatermark: 2 });
     stage.harness.disk.hold("read");
     const asked = [0, 0, 0, 0].map(() => stage.askFetch(0, committed));
-    // They have the records, and one of them looks through the log for what was aborted.
+    // All readers have their records, and one of them scans the log for aborted transactions.
     stage.harness.release();
     assert.equal(stage.harness.disk.heldBack().length, 1);
     stage.harness.disk.open();
@@ -212,8 +212,8 @@ describe("aborted transactions", () => {
   });
 });
 
-describe("the coordinator is asked before the first batch of a transaction", () => {
-  test("once for all that the producer sends meanwhile; others do not wait", () => {
+describe("verification of a transaction's first batch", () => {
+  test("asks the coordinator once for all waiting batches, without blocking other producers", () => {
     const stage = new Stage();
     const sent = [0, 1, 2].map((sequence) => send(stage, sequence));
     assert.equal(stage.produced(["plain"]), 0);
@@ -224,7 +224,7 @@ describe("the coordinator is asked before the first batch of a transaction", () 
     assert.equal(stage.harness.unanswered("joinTransaction").length, 0);
   });
 
-  test("as the version of the client has it", () => {
+  test("adds the partition implicitly depending on the Produce version", () => {
     for (const version of [11, 12]) {
       const stage = new Stage();
       send(stage, 0, { version, producerId: 5, epoch: 2 });
@@ -253,7 +253,7 @@ describe("the coordinator is asked before the first batch of a transaction", () 
     [COORDINATOR_NOT_AVAILABLE, 9, NOT_ENOUGH_REPLICAS],
     [INVALID_PRODUCER_ID_MAPPING, 13, INVALID_PRODUCER_ID_MAPPING],
   ] as const;
-  test("and the client hears what it understands of its answer", () => {
+  test("translates the coordinator's error for the client's version", () => {
     for (const [said, version, heard] of answers) {
       const stage = new Stage();
       const sent = send(stage, 0, { version });
@@ -263,7 +263,7 @@ describe("the coordinator is asked before the first batch of a transaction", () 
     }
   });
 
-  test("again when a marker has come meanwhile, which may have ended that very transaction", () => {
+  test("is repeated if a marker arrives meanwhile, because it may have ended the transaction", () => {
     const stage = new Stage();
     begin(stage, 0, { version: 11 });
     end(stage, true);
@@ -275,7 +275,7 @@ describe("the coordinator is asked before the first batch of a transaction", () 
     assert.equal(outcome(late), -INVALID_TXN_STATE);
   });
 
-  test("and its word is void for a batch that stands behind a marker", () => {
+  test("doesn't apply to a batch that is queued behind a marker", () => {
     const stage = new Stage();
     stage.harness.disk.hold("write");
     const first = send(stage, 0, { version: 11 });
@@ -283,13 +283,13 @@ describe("the coordinator is asked before the first batch of a transaction", () 
     const second = send(stage, 1, { version: 11 });
     join(stage);
     stage.harness.disk.open();
-    // The first came before the coordinator's word, the marker before both.
+    // The marker was queued before either batch was verified.
     assert.equal(marker.value.errorCode, 0);
     join(stage, INVALID_TXN_STATE);
     assert.deepEqual([first, second].map(outcome), [-INVALID_TXN_STATE, -INVALID_TXN_STATE]);
   });
 
-  test("but not when each transaction has its epoch, and the marker ended the one before", () => {
+  test("survives a marker for the previous transaction when each transaction has its own epoch", () => {
     const stage = new Stage();
     begin(stage, 0);
     const next = send(stage, 0, { epoch: 1 });
@@ -298,7 +298,7 @@ describe("the coordinator is asked before the first batch of a transaction", () 
     assert.equal(outcome(next), 2);
   });
 
-  test("and what could not be asked is not overtaken by what comes after it", () => {
+  test("doesn't let a later batch overtake one whose verification failed", () => {
     const stage = new Stage();
     const first = send(stage, 0, { version: 11 });
     join(stage, COORDINATOR_NOT_AVAILABLE);
@@ -310,7 +310,7 @@ describe("the coordinator is asked before the first batch of a transaction", () 
 });
 
 describe("markers", () => {
-  test("of an earlier epoch, or of a coordinator that has been replaced, are refused", () => {
+  test("are rejected for an old producer epoch or coordinator epoch", () => {
     const stage = new Stage();
     begin(stage, 0, { epoch: 4 });
     assert.equal(end(stage, false, { epoch: 3 }).value.errorCode, ErrorCode.INVALID_PRODUCER_EPOCH);
@@ -319,7 +319,7 @@ describe("markers", () => {
     assert.equal(stale.value.errorCode, ErrorCode.TRANSACTION_COORDINATOR_FENCED);
   });
 
-  test("that are told twice do not end the next transaction (KIP-890)", () => {
+  test("don't end the next transaction when they're duplicated (KIP-890)", () => {
     const stage = new Stage();
     begin(stage, 0);
     const version = 2;
@@ -331,7 +331,7 @@ describe("markers", () => {
     assert.equal(stage.fetch(0).lastStableOffset, 3);
   });
 
-  test("begin a new epoch, and the producer's sequence with it", () => {
+  test("start a new producer epoch, which resets the sequence", () => {
     const stage = new Stage();
     begin(stage, 0);
     end(stage, true, { epoch: 1, version: 2 });
@@ -341,7 +341,7 @@ describe("markers", () => {
   });
 });
 
-test("what does not belong to the open transaction is refused", () => {
+test("rejects a batch that doesn't belong to the producer's open transaction", () => {
   const stage = new Stage();
   begin(stage, 0);
   const options = { producerId: 7, producerEpoch: 0, baseSequence: 1 };
@@ -351,7 +351,7 @@ test("what does not belong to the open transaction is refused", () => {
   assert.equal(outcome(unasked), -ErrorCode.INVALID_TXN_STATE);
 });
 
-test("offsets that a coordinator writes have no sequence numbers", () => {
+test("accepts transactional batches without sequence numbers only in internal topics", () => {
   for (const topicName of ["__consumer_offsets", "orders"]) {
     const stage = new Stage({ settings: { topicName } });
     const answers = [begin(stage, -1), outcome(send(stage, -1))];
@@ -360,10 +360,10 @@ test("offsets that a coordinator writes have no sequence numbers", () => {
   }
 });
 
-describe("a transaction that nobody ends", () => {
+describe("an abandoned transaction", () => {
   const MAX_MS = 900_000;
 
-  test("is aborted when no coordinator knows it, with one line in the log", () => {
+  test("is aborted and logged if no coordinator knows it", () => {
     const stage = new Stage();
     begin(stage, 0);
     stage.harness.advance(MAX_MS);
@@ -383,7 +383,7 @@ describe("a transaction that nobody ends", () => {
     assert.equal(told.length, 1);
   });
 
-  test("is asked about again while that is not certain", () => {
+  test("is checked again while its state is uncertain", () => {
     const stage = new Stage();
     begin(stage, 0);
     stage.harness.advance(MAX_MS + 60_000);

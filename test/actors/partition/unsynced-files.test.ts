@@ -3,7 +3,7 @@ import { test } from "node:test";
 import fc from "fast-check";
 import { UnsyncedFiles } from "../../../src/actors/partition/flusher.ts";
 
-test("what is written is not durable before its sync has been answered", () => {
+test("a write isn't durable until its sync has finished", () => {
   const files = new UnsyncedFiles(10);
   assert.equal(files.durableEnd, 10);
   files.wrote("a", 12);
@@ -18,7 +18,7 @@ test("what is written is not durable before its sync has been answered", () => {
   assert.equal(files.durableEnd, 15);
 });
 
-test("a rolled file must be synced too, in whatever order the answers come", () => {
+test("a rolled file must be synced too, in whatever order the syncs finish", () => {
   const files = new UnsyncedFiles(0);
   files.wrote("a", 5);
   files.wrote("b", 9);
@@ -32,7 +32,7 @@ test("a rolled file must be synced too, in whatever order the answers come", () 
   assert.equal(files.durableEnd, 9);
 });
 
-test("a late answer to an earlier question takes nothing back", () => {
+test("a late reply to an earlier sync doesn't move the durable end back", () => {
   const files = new UnsyncedFiles(0);
   files.wrote("a", 5);
   files.synced("a", 5);
@@ -54,7 +54,7 @@ test("removed files need no sync", () => {
   assert.deepEqual(files.takeSyncsToRequest(), [{ path: "c", end: 11 }]);
 });
 
-test("storage that syncs by itself counts", () => {
+test("accounts for syncs made by the storage layer", () => {
   const files = new UnsyncedFiles(0);
   files.wrote("a", 5);
   files.wrote("b", 9);
@@ -63,7 +63,7 @@ test("storage that syncs by itself counts", () => {
   assert.deepEqual(files.takeSyncsToRequest(), [{ path: "b", end: 9 }]);
 });
 
-test("the durable end is that of a model which knows every byte", () => {
+test("the durable end matches a model that tracks every write", () => {
   const step = fc.oneof(
     fc.record({ act: fc.constant("write" as const), count: fc.integer({ min: 1, max: 4 }) }),
     fc.record({ act: fc.constant("roll" as const) }),

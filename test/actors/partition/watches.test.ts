@@ -47,7 +47,7 @@ class Transcript {
   }
 }
 
-test("told once each time there is more to read, and at once when there is already", () => {
+test("notifies once per advance, and at once if records are already available", () => {
   const it = new Transcript();
   it.watch(1, 0);
   it.produce("a");
@@ -72,7 +72,7 @@ test("told once each time there is more to read, and at once when there is alrea
   );
 });
 
-test("what becomes visible together is told together, and not before it is", () => {
+test("sends one notification for records that are committed together", () => {
   const it = new Transcript();
   it.watch(1, 0);
   it.do("syncs are stuck", ({ harness }) => harness.disk.hold("datasync"));
@@ -94,16 +94,16 @@ test("what becomes visible together is told together, and not before it is", () 
   );
 });
 
-test("no wake-up is lost between a read and the watch that follows it", () => {
+test("loses no wake-up between a read and the following watch", () => {
   const it = new Transcript();
   it.produce("a");
-  // A reader has read up to 1, and before its watch arrives there is more.
+  // A reader has read up to offset 1, and another record arrives before its watch does.
   it.produce("b");
   it.watch(1, 1);
   it.is("produce 1", "produce 1", "watch 1 after 1", "  -> 1: end 2, 70 bytes");
 });
 
-test("a watch that stands is moved, forwards and back", () => {
+test("moves an existing watch forward and back", () => {
   const it = new Transcript();
   it.produce("a");
   it.produce("b");
@@ -123,7 +123,7 @@ test("a watch that stands is moved, forwards and back", () => {
   );
 });
 
-test("removal, close and failure tell every watcher, and those who come later", () => {
+test("ends current and later watches on removal, close and failure", () => {
   const removed = new Transcript();
   removed.watch(1, 0);
   removed.do("remove", ({ harness }) => void harness.ask(partition, "remove", {}));
@@ -151,7 +151,7 @@ test("removal, close and failure tell every watcher, and those who come later", 
   );
 });
 
-test("watches that arrive before the log is open are not forgotten", () => {
+test("keeps watches that arrive before the log is open", () => {
   const stage = new Stage({ prepare: ({ disk }) => disk.hold("create") });
   const it = new Transcript(stage);
   it.watch(1, 0);
@@ -169,14 +169,14 @@ test("watches that arrive before the log is open are not forgotten", () => {
   );
 });
 
-test("who has read what is no more is told so", () => {
+test("notifies a watcher whose offset is past the end", () => {
   const it = new Transcript();
   it.produce("a");
   it.watch(1, 7);
   it.is("produce 1", "watch 1 after 7", "  -> 1: end 1, 0 bytes");
 });
 
-test("a log that starts elsewhere is told of, though there is no more to read", () => {
+test("notifies watchers when the log start moves, even without new records", () => {
   const it = new Transcript();
   it.produce("a");
   it.produce("b");

@@ -1,4 +1,4 @@
-// Changes of in-sync sets on their way from the partitions of a worker to the controller.
+// Forwarding proposals for in-sync sets from a worker's partitions to the controller.
 
 import assert from "node:assert/strict";
 import { test } from "node:test";
@@ -38,7 +38,7 @@ const outcome = (partitionEpoch: number) => {
   return { errorCode: ErrorCode.NONE, leaderEpoch: 2, partitionEpoch, isr: [1] };
 };
 
-test("what partitions propose while the controller is asked goes in one request", () => {
+test("batches the proposals that arrive while a request is in flight", () => {
   const { harness, propose } = setUp();
   const first = propose(0);
   const others = [propose(1), propose(2)];
@@ -56,7 +56,7 @@ test("what partitions propose while the controller is asked goes in one request"
   );
 });
 
-test("while nobody leads the controller is asked again", () => {
+test("retries while there is no active controller", () => {
   const { harness, propose } = setUp();
   const { asked } = propose(0);
   const nobody = { errorCode: ErrorCode.NOT_CONTROLLER, errorMessage: null, partitions: [] };
@@ -67,7 +67,7 @@ test("while nobody leads the controller is asked again", () => {
   assert.equal(asked.value.partitionEpoch, 9);
 });
 
-test("a later proposal of a partition takes the place of one that has not left", () => {
+test("replaces a partition's unsent proposal with its newer one", () => {
   const { harness, propose } = setUp();
   propose(0);
   const older = propose(1, 3);

@@ -1,5 +1,5 @@
-// A replica as its partition's messages promise it (src/actors/partition/messages.ts), in as few lines as it
-// takes: a list of batches, cut and compared by leader epoch as KIP-101 and KIP-279 say.
+// A minimal replica that implements src/actors/partition/messages.ts: a list of batches, compared
+// and truncated by leader epoch (KIP-101, KIP-279).
 
 import { ErrorCode } from "../../../protocol/src/kafka/error-codes.ts";
 import type { ArgsOf } from "../../../src/runtime/actor.ts";
@@ -30,7 +30,7 @@ export type ModelBatch = {
   readonly end: number;
   readonly epoch: number;
   readonly bytes: Uint8Array;
-  /** Two batches with the same are the same. */
+  /** Batches with the same id are identical. */
   readonly id: string;
 };
 export type ModelRole = {
@@ -39,7 +39,10 @@ export type ModelRole = {
   readonly leaderEpoch: number;
 };
 
-/** A header alone: nobody looks at records here. `tag` tells batches of one epoch and offset apart. */
+/**
+ * Builds only a header, because records aren't read here. `tag` distinguishes batches with the same
+ * epoch and offset.
+ */
 export function batchOf(
   base: number,
   count: number,
@@ -72,14 +75,14 @@ export function batchesIn(bytes: Uint8Array): ModelBatch[] {
 export class ModelPartition {
   batches: ModelBatch[] = [];
   startOffset = 0;
-  /** Where a log without batches stands. */
+  /** The end offset while the log has no batches. */
   emptyEnd = 0;
   highWatermark = 0;
   role: ModelRole = { leads: false, leaderId: -1, leaderEpoch: -1 };
   watchers = new Set<string>();
-  /** How often followers were read for. */
+  /** Number of reads for followers. */
   reads = 0;
-  /** Appends that were refused: none is, where nothing goes wrong. */
+  /** Number of rejected appends. Stays 0 without faults. */
   refused = 0;
 
   get endOffset(): number {
@@ -94,22 +97,22 @@ export class ModelPartition {
     this.batches.push(batchOf(this.endOffset, count, this.role.leaderEpoch, size, tag));
   }
 
-  /** Retention, or DeleteRecords. */
+  /** Moves the log start, as retention or DeleteRecords would. */
   startAt(offset: number): void {
     this.emptyEnd = Math.max(this.endOffset, offset);
     this.startOffset = Math.max(this.startOffset, offset);
     this.batches = this.batches.filter(({ end }) => end > this.startOffset);
   }
 
-  /** Whole batches, as segments are cut. */
-  cutTo(offset: number): void {
+  /** Removes whole batches, as a real log does. */
+  truncateTo(offset: number): void {
     const first = this.batches.find(({ end }) => end > offset);
     this.emptyEnd = first?.base ?? Math.min(this.endOffset, Math.max(offset, 0));
     this.batches = this.batches.filter(({ end }) => end <= offset);
     this.startOffset = Math.min(this.startOffset, this.endOffset);
   }
 
-  /** `LeaderEpochFileCache.endOffsetFor`. */
+  /** Mirrors Kafka's `LeaderEpochFileCache.endOffsetFor`. */
   endOffsetFor(epoch: number): { epoch: number; endOffset: number } {
     const later = this.batches.find((batch) => batch.epoch > epoch);
     const known = this.batches.filter((batch) => batch.epoch <= epoch).at(-1);
@@ -160,7 +163,7 @@ export class ModelPartition {
 
   // ------------------------------------------------------------ as a follower
 
-  /** One that does not follow, or not in that epoch, does not say where it stands. */
+  /** A replica that isn't a follower in that epoch doesn't report its position. */
   #position(errorCode: ErrorCode): FollowerReply {
     if (errorCode !== ErrorCode.NONE && errorCode !== ErrorCode.OFFSET_OUT_OF_RANGE) {
       return { errorCode, endOffset: -1, lastEpoch: -1, logStartOffset: -1 };
@@ -205,7 +208,9 @@ export class ModelPartition {
     } else if (divergingEpoch !== null) {
       const ours = this.endOffsetFor(divergingEpoch.epoch);
       const isShared = ours.epoch === divergingEpoch.epoch;
-      this.cutTo(isShared ? Math.min(ours.endOffset, divergingEpoch.endOffset) : ours.endOffset);
+      this.truncateTo(
+        isShared ? Math.min(ours.endOffset, divergingEpoch.endOffset) : ours.endOffset,
+      );
     }
     return this.#position(ErrorCode.NONE);
   }

@@ -1,5 +1,5 @@
-// A node of a replica world (replica-world.ts): a replicator, the model partitions under it, and what it asks
-// of its lane.
+// One node of a replica world (replica-world.ts): a replicator, its model partitions, and its bulk
+// lane.
 
 import type { Outcome } from "../../../protocol/src/base/outcome.ts";
 import { failure, success } from "../../../protocol/src/base/outcome.ts";
@@ -22,13 +22,13 @@ export class ReplicaNode {
   readonly partitions = new Map<string, ModelPartition>();
   brokerEpoch = 0;
   replicator!: Handlers;
-  /** Which nodes the replicator wants streams to. */
+  /** Nodes that the replicator has dialed. */
   readonly dialled = new Set<number>();
-  /** As its lane has them. */
+  /** Open streams, as this node sees them. */
   readonly streams = new Map<number, Stream>();
   readonly logged: string[] = [];
-  /** Messages that its replicator has heard. */
-  heard = 0;
+  /** Number of messages that the replicator has received. */
+  received = 0;
 
   constructor(world: ReplicaWorld, nodeId: number) {
     this.world = world;
@@ -43,7 +43,7 @@ export class ReplicaNode {
     return this.partitions.get(partitionRef(TOPIC, index).key)!;
   }
 
-  /** Begins a new run of the node; what was under way for the one before reaches nobody. */
+  /** Restarts the node. Messages in flight to its previous run are dropped. */
   start(brokerEpoch: number): void {
     const { world, nodeId } = this;
     world.forget(this.name);
@@ -69,11 +69,11 @@ export class ReplicaNode {
   }
 
   tell(kind: string, args: unknown, from = "test"): void {
-    this.world.put(`${from}>${this.name}`, () => this.hear(kind, args));
+    this.world.put(`${from}>${this.name}`, () => this.receive(kind, args));
   }
 
-  hear(kind: string, args: unknown): void {
-    this.heard += 1;
+  receive(kind: string, args: unknown): void {
+    this.received += 1;
     this.replicator[`on${kind[0]!.toUpperCase()}${kind.slice(1)}`]!(args);
   }
 

@@ -1,6 +1,6 @@
-// Replicators of several nodes with model partitions under them. Every message between two parties waits in a
-// queue of its own, and a seed decides which queue is served next: within a queue there is order, and between
-// two of them none. Streams break and are torn, timers fire late, nodes start again.
+// Replicators of several nodes, with model partitions. Each sender and receiver pair has its own
+// queue, and a seed picks the next queue to serve, so messages are only ordered within a queue.
+// Streams break, timers fire late, and nodes restart.
 
 import assert from "node:assert/strict";
 import { Prng } from "../../../src/base/prng.ts";
@@ -25,12 +25,12 @@ export class ReplicaWorld {
   readonly nodes: ReplicaNode[] = [];
   readonly config: ReplicationSettings;
   nowMs = 0;
-  /** For whoever wants to see what is said between nodes. */
+  /** Observes every message between nodes. */
   onSent: ((from: ReplicaNode, message: unknown) => void) | undefined;
-  /** Claims of followers that were compared with their logs. */
+  /** Number of acknowledgements that were checked against the follower's log. */
   claims = 0;
   readonly #queues = new Map<string, Queue>();
-  /** Those in which something waits. */
+  /** The queues that aren't empty. */
   readonly #ready: Queue[] = [];
   readonly #timers = new Map<string, { readonly dueMs: number; readonly fire: () => void }>();
   readonly #streams = new Map<string, Stream>();
@@ -50,7 +50,7 @@ export class ReplicaWorld {
     this.register();
   }
 
-  /** Every node hears of all, each in its own time. */
+  /** Sends the list of brokers to every node, through each node's own queue. */
   register(): void {
     const brokers = this.nodes.map(({ nodeId, brokerEpoch }) => {
       return {
@@ -68,7 +68,7 @@ export class ReplicaWorld {
     for (const node of this.nodes) this.configure(node, index, leaderId, leaderEpoch);
   }
 
-  /** Nodes hear of it one by one: the queue of each is served when its turn comes. */
+  /** Queues a role change, so nodes learn of it at different times. */
   configure(node: ReplicaNode, index: number, leaderId: number, leaderEpoch: number): void {
     const { key } = partitionRef(TOPIC, index);
     this.put(`controller>${node.name} ${key}`, () => {
@@ -85,7 +85,7 @@ export class ReplicaWorld {
     });
   }
 
-  /** To whoever leads as it thinks itself: also one that has been replaced. */
+  /** Appends on every node that believes it leads, including a deposed leader. */
   produce(index: number, count: number, size: number): void {
     const { key } = partitionRef(TOPIC, index);
     for (const node of this.nodes) {
@@ -96,7 +96,10 @@ export class ReplicaWorld {
     }
   }
 
-  /** What a follower says to have, it has: as the leader has it. */
+  /**
+   * Asserts that the follower really has the leader's batches up to the offset that it
+   * acknowledges.
+   */
   onReplicaAt(
     leader: ReplicaNode,
     key: string,
@@ -131,7 +134,7 @@ export class ReplicaWorld {
     const stream = this.#streams.get(pairOf(node.nodeId, other.nodeId));
     const { message } = command;
     this.onSent?.(node, message);
-    // It has broken, and the node is about to hear so.
+    // The stream has broken, and the node is about to find out.
     if (stream === undefined) return;
     const args = { nodeId: node.nodeId, workerIndex: 0, message: structuredClone(message) };
     other.tell("bulkMessage", args, `${stream.name} ${node.nodeId}`);
@@ -146,7 +149,9 @@ export class ReplicaWorld {
     }
   }
 
-  /** In place of one that there was: of that, what is on its way arrives beside the new one. */
+  /**
+   * Replaces an existing stream. Its messages in flight still arrive, alongside the new stream's.
+   */
   openStream(node: ReplicaNode, other: ReplicaNode): void {
     const ends = [node, other] as const;
     const number = ++this.#opened;
@@ -156,17 +161,17 @@ export class ReplicaWorld {
     if (before !== undefined) this.#close(before);
     for (const [at, end] of ends.entries()) {
       const { nodeId } = ends[1 - at]!;
-      // Behind it on the same queue comes what is said.
+      // The stream's messages follow on the same queue.
       this.put(`${stream.name} ${nodeId}>${end.name}`, () => {
-        // One that was replaced before it got here.
+        // The stream was replaced before it opened here.
         if ((end.streams.get(nodeId)?.number ?? 0) > stream.number) return;
         end.streams.set(nodeId, stream);
-        end.hear("bulkOpened", { nodeId, workerIndex: 0 });
+        end.receive("bulkOpened", { nodeId, workerIndex: 0 });
       });
     }
   }
 
-  /** In the middle: some of what is on its way still arrives. */
+  /** Breaks a stream. Some of its messages in flight still arrive. */
   breakStream(stream: Stream): void {
     const { ends, name } = stream;
     if (!this.#streams.delete(pairOf(ends[0].nodeId, ends[1].nodeId))) return;
@@ -182,10 +187,10 @@ export class ReplicaWorld {
     for (const [at, end] of ends.entries()) {
       const { nodeId } = ends[1 - at]!;
       this.put(`${name} ${nodeId}>${end.name}`, () => {
-        // Of one that has been replaced nothing is told.
+        // A replaced stream doesn't report that it closed.
         if (end.streams.get(nodeId) !== stream) return;
         end.streams.delete(nodeId);
-        end.hear("bulkClosed", { nodeId, workerIndex: 0, detail: "broke" });
+        end.receive("bulkClosed", { nodeId, workerIndex: 0, detail: "broke" });
       });
     }
   }
@@ -221,7 +226,7 @@ export class ReplicaWorld {
     this.#timers.set(name, { dueMs: this.nowMs + delayMs, fire });
   }
 
-  /** A run of a node has ended. */
+  /** Drops the streams and queues of a node's run that has ended. */
   forget(run: string): void {
     for (const stream of this.streams) {
       if (stream.ends.some(({ name }) => name === run)) this.breakStream(stream);
@@ -235,7 +240,7 @@ export class ReplicaWorld {
     }
   }
 
-  /** False when nothing happens any more. */
+  /** Returns false when there's nothing left to do. */
   step(): boolean {
     const ready = this.#ready;
     if (ready.length > 0 && this.random.float() > 0.02) {
@@ -251,7 +256,7 @@ export class ReplicaWorld {
     return true;
   }
 
-  /** Serves those queues alone until they are empty, in order. */
+  /** Serves only the matching queues, in order, until they're empty. */
   drain(isServed: (queue: string) => boolean): void {
     for (;;) {
       const queue = this.#ready.find(({ name }) => isServed(name));

@@ -1,5 +1,5 @@
-// Both halves of replicators against each other, with everything that may go wrong between them: whatever
-// happens, a follower has what it says, and when all is calm all replicas are the same.
+// Runs replicators against each other under random faults. A follower must always have what it
+// acknowledges, and all replicas must converge once the faults stop.
 
 import assert from "node:assert/strict";
 import { test } from "node:test";
@@ -30,8 +30,8 @@ export function run(seed: number): ReplicaWorld {
       node.start(++brokerEpoch);
       world.register();
       for (const [at, partition] of [...node.partitions.values()].entries()) {
-        // Unsynced records are gone, so nobody leads on in the same epoch.
-        partition.cutTo(partition.endOffset - random.below(10));
+        // Unsynced records are lost, so the node can't keep leading in the same epoch.
+        partition.truncateTo(partition.endOffset - random.below(10));
         const { leads, leaderId, leaderEpoch } = partition.role;
         partition.role = { leads: false, leaderId: -1, leaderEpoch };
         if (leads) elect(at);
@@ -49,7 +49,7 @@ export function run(seed: number): ReplicaWorld {
 }
 
 if (process.argv[2] === undefined)
-  test(`a follower has what it says, and all become the same (${SEEDS} seeds)`, () => {
+  test(`followers have what they acknowledge, and all replicas converge (${SEEDS} seeds)`, () => {
     let claims = 0;
     for (let seed = FIRST_SEED; seed < FIRST_SEED + SEEDS; seed++) {
       try {

@@ -1,4 +1,4 @@
-// What followers and leaders of partitions say to each other, and what they make of a peer that is wrong.
+// The messages between leaders and followers, and how each side handles a misbehaving peer.
 
 import assert from "node:assert/strict";
 import { test } from "node:test";
@@ -10,7 +10,7 @@ import { ReplicaWorld } from "./replica-world.ts";
 
 const roomy = { fetchMaxBytes: 1_000_000, fetchResponseMaxBytes: 4_000_000, fetchBackoffMs: 1000 };
 
-/** Node 0 leads all partitions, and node 1 has everything. */
+/** Node 0 leads all partitions, and node 1 has caught up. */
 function following(partitions: number, config = roomy) {
   const world = new ReplicaWorld(1, 2, partitions, config);
   for (let index = 0; index < partitions; index++) world.elect(index, 0, 1);
@@ -18,10 +18,10 @@ function following(partitions: number, config = roomy) {
   const [leader, follower] = world.nodes as [ReplicaNode, ReplicaNode];
   const sent: unknown[][] = [];
   world.onSent = (_, message) => void sent.push(message as unknown[]);
-  /** As if the other node had said it, on the stream that there is. */
+  /** Injects a message from the other node on the current stream. */
   const say = (to: ReplicaNode, message: unknown): void => {
     const from = world.nodes[1 - to.nodeId]!.nodeId;
-    to.hear("bulkMessage", { nodeId: from, workerIndex: 0, message });
+    to.receive("bulkMessage", { nodeId: from, workerIndex: 0, message });
     world.settle();
   };
   return { world, leader, follower, sent, say };
@@ -33,26 +33,26 @@ const isSame = ({ world }: ReturnType<typeof following>, index = 0): void => {
   assert.ok(bytes(follower!).equals(bytes(leader!)));
 };
 
-test("of many partitions only that one costs anything which has changed", () => {
+test("only does work for the partitions that have changed", () => {
   const { world, leader, follower } = following(400);
-  const before = world.nodes.map(({ heard }) => heard);
+  const before = world.nodes.map(({ received }) => received);
   world.produce(123, 1, 100);
   world.settle();
   assert.equal(follower.partition(123).endOffset, 1);
-  const heard = world.nodes.map((node, at) => node.heard - before[at]!);
+  const received = world.nodes.map((node, at) => node.received - before[at]!);
   assert.ok(
-    heard.every((count) => count < 10),
-    `the nodes heard ${heard.join(" and ")} messages`,
+    received.every((count) => count < 10),
+    `the nodes received ${received.join(" and ")} messages`,
   );
   assert.deepEqual([leader.logged, follower.logged], [[], []]);
 });
 
-test("what a run of turns brings goes in one message, for all partitions", () => {
+test("sends the records of many partitions in one message", () => {
   const { world, follower, sent } = following(50);
   const [leader] = world.nodes;
-  // All partitions are read before the replicator's turn to say something comes.
+  // All partitions are read before the replicator gets its turn to send.
   for (let index = 0; index < 50; index++) leader!.partition(index).append(1, 100, index);
-  for (const key of leader!.partitions.keys()) leader!.hear("logGrown", grown(leader!, key));
+  for (const key of leader!.partitions.keys()) leader!.receive("logGrown", grown(leader!, key));
   world.drain((queue) => queue.includes("topic-"));
   world.settle();
   assert.equal(follower.partition(49).endOffset, 1);
@@ -66,7 +66,7 @@ function grown(node: ReplicaNode, key: string): object {
   return { partition: key, leaderEpoch, logEndOffset, highWatermark, logStartOffset, errorCode: 0 };
 }
 
-test("followers that stand at the same place are read for once", () => {
+test("reads once for followers at the same offset", () => {
   const world = new ReplicaWorld(1, 3, 1, roomy);
   world.elect(0, 0, 1);
   world.settle();
@@ -83,13 +83,13 @@ test("followers that stand at the same place are read for once", () => {
   );
 });
 
-test("a partition on a slow disk holds up no other", () => {
+test("a partition on a slow disk doesn't delay the others", () => {
   const config = { fetchMaxBytes: 10_000, fetchResponseMaxBytes: 40_000, fetchBackoffMs: 100 };
   const { world, follower } = following(10, config);
   for (let index = 0; index < 10; index++) {
     for (let batch = 0; batch < 100; batch++) world.produce(index, 1, 1000);
   }
-  // Appends to the first six are not answered.
+  // Appends to the first six partitions never return.
   const isSlow = (queue: string): boolean => /^1#2>1#2 topic-[0-5]$/.test(queue);
   world.drain((queue) => !isSlow(queue));
   const ends = Array.from({ length: 10 }, (_, index) => follower.partition(index).endOffset);
@@ -98,7 +98,7 @@ test("a partition on a slow disk holds up no other", () => {
   for (let index = 0; index < 10; index++) assert.equal(follower.partition(index).endOffset, 100);
 });
 
-test("a batch that is larger than a message arrives whole", () => {
+test("delivers a batch that is larger than a message", () => {
   const scene = following(1);
   scene.world.produce(0, 1, 9_000_000);
   scene.world.settle();
@@ -107,7 +107,7 @@ test("a batch that is larger than a message arrives whole", () => {
   assert.equal(pieces.length, 2);
 });
 
-test("high watermark and log start arrive without records", () => {
+test("sends the high watermark and log start even without records", () => {
   const { world, leader, follower } = following(1);
   world.produce(0, 10, 100);
   world.produce(0, 10, 100);
@@ -123,11 +123,11 @@ test("high watermark and log start arrive without records", () => {
   assert.equal(follower.partition(0).startOffset, 10);
 });
 
-test("when leader and follower change places, their stream stays", () => {
+test("keeps the stream when leader and follower swap roles", () => {
   const { world, leader } = following(1);
   const [stream] = world.streams;
   world.elect(0, 1, 2);
-  // All that happens before any timer is due.
+  // Run everything except timers.
   world.drain(() => true);
   world.produce(0, 1, 100);
   world.drain(() => true);
@@ -135,7 +135,7 @@ test("when leader and follower change places, their stream stays", () => {
   assert.equal(world.streams[0], stream);
 });
 
-test("an empty follower begins where its leader's log does", () => {
+test("an empty follower starts at the leader's log start", () => {
   const scene = following(1);
   const { world, leader, follower } = scene;
   world.produce(0, 10, 100);
@@ -150,11 +150,11 @@ test("an empty follower begins where its leader's log does", () => {
   assert.equal(follower.partition(0).startOffset, 10);
 });
 
-// ------------------------------------------------------------ a peer that is wrong
+// ------------------------------------------------------------ misbehaving peers
 
 const session = [2, 1];
 
-test("whoever claims more than it was sent is not counted, and follows anew", () => {
+test("ends the subscription of a follower that acknowledges more than it was sent", () => {
   const scene = following(1);
   const { world, leader, say } = scene;
   say(leader, ["have", session, [[1, 1_000_000, 0, 0]]]);
@@ -166,7 +166,7 @@ test("whoever claims more than it was sent is not counted, and follows anew", ()
   isSame(scene);
 });
 
-test("records that do not fit are not appended, and asked for anew", () => {
+test("discards records that don't continue the log, and resubscribes", () => {
   const scene = following(1);
   const { world, follower, say } = scene;
   world.produce(0, 1, 100);
@@ -181,7 +181,7 @@ test("records that do not fit are not appended, and asked for anew", () => {
   isSame(scene);
 });
 
-test("a leader may not send more than it was allowed, nor announce it", () => {
+test("rejects a leader that sends or announces more than the limits allow", () => {
   for (const item of [
     [1, 0, 1, 0, 0, new Uint8Array(30_000_000), 0],
     [1, 0, 1, 0, 0, new Uint8Array(10), 2 ** 50],
@@ -193,27 +193,27 @@ test("a leader may not send more than it was allowed, nor announce it", () => {
   }
 });
 
-test("partitions that are not here are refused, however many are asked for", () => {
+test("rejects every subscription to an unknown partition", () => {
   const { leader, sent, say } = following(1);
   const items = Array.from({ length: 1000 }, (_, at) => [at + 10, "other", at, 1, 0, -1, 0]);
   say(leader, ["follow", session, [1000, 1000, 1000], items]);
   assert.equal(sent.filter(([kind]) => kind === "ended").length, 1000);
 });
 
-test("a run of a node that has been replaced is not served", () => {
+test("doesn't serve a follower with a stale broker epoch", () => {
   const { leader, sent, world } = following(1);
   const brokers = world.nodes.map(({ nodeId, brokerEpoch }) => {
     const epoch = nodeId === 1 ? 7 : brokerEpoch;
     return { nodeId, brokerEpoch: epoch, host: "", port: 1, incarnationId: "" };
   });
-  leader.hear("brokersKnown", { brokers });
+  leader.receive("brokersKnown", { brokers });
   assert.deepEqual(sent, [["ended", 1, ErrorCode.STALE_BROKER_EPOCH]]);
   const message = ["follow", session, [1000, 1000, 1000], [[5, TOPIC, 0, 1, 0, -1, 0]]];
-  leader.hear("bulkMessage", { nodeId: 1, workerIndex: 0, message });
+  leader.receive("bulkMessage", { nodeId: 1, workerIndex: 0, message });
   assert.deepEqual(sent.at(-1), ["ended", 5, ErrorCode.STALE_BROKER_EPOCH]);
 });
 
-test("what makes no sense is no message", () => {
+test("rejects malformed messages", () => {
   const right = ["have", session, [[1, 2, 3, 4]]];
   assert.deepEqual(readMessage(right), right);
   for (const wrong of [
@@ -236,7 +236,7 @@ test("what makes no sense is no message", () => {
   }
 });
 
-test("after a message that cannot be read everything is followed anew", () => {
+test("resubscribes to everything after a malformed message", () => {
   for (const to of [0, 1]) {
     const scene = following(3);
     const { world, say } = scene;

@@ -1,5 +1,5 @@
-// The names of a log's files are put on disk beside the write queue: batches do not wait for them, and none
-// counts that a power cut could still take with its file.
+// A log's directory is synced outside the write queue. Appends don't wait for that, but a batch
+// isn't durable while a power failure could still lose its file.
 
 import { strict as assert } from "node:assert";
 import { test } from "node:test";
@@ -17,7 +17,7 @@ function segments(stage: Stage): number {
   return names.filter((name) => name.endsWith(".log")).length;
 }
 
-test("a batch in a new segment counts when the segment's name is on disk", () => {
+test("acknowledges a batch in a new segment once the segment's name is on disk", () => {
   const stage = new Stage({ config: SMALL_SEGMENTS });
   stage.produced(large("x"));
   stage.harness.disk.hold("syncDirectory");
@@ -30,7 +30,7 @@ test("a batch in a new segment counts when the segment's name is on disk", () =>
   assert.equal(stage.fetch(0).highWatermark, 2);
 });
 
-test("unless nobody waits for the disk; and the segment after it waits for the name", () => {
+test("under os, acknowledges at once, but the next roll waits for the name", () => {
   const stage = new Stage({ config: UNSYNCED });
   stage.produced(large("x"));
   stage.harness.disk.hold("syncDirectory");
@@ -43,7 +43,7 @@ test("unless nobody waits for the disk; and the segment after it waits for the n
   assert.equal(segments(stage), 3);
 });
 
-test("retention removes one segment after the other, and batches are appended meanwhile", () => {
+test("retention deletes one segment at a time without blocking appends", () => {
   const stage = new Stage({ config: { ...UNSYNCED, "retention.bytes": "2000" } });
   for (const letter of "abcdef") stage.produced(large(letter));
   stage.harness.disk.hold("syncDirectory");
@@ -59,7 +59,7 @@ test("retention removes one segment after the other, and batches are appended me
   assert.equal(told.length, 1);
 });
 
-test("retention leaves the file of leader epochs as it is", () => {
+test("retention doesn't rewrite the leader epoch file", () => {
   const stage = new Stage({ config: { ...UNSYNCED, "retention.bytes": "2000" } });
   for (const letter of "abcdef") stage.produced(large(letter));
   const before = stage.harness.disk.requests.length;
@@ -72,7 +72,7 @@ test("retention leaves the file of leader epochs as it is", () => {
   );
 });
 
-test("a directory that cannot be synced is the end of the partition, and tried again when it was full", () => {
+test("retries a directory sync after a full disk, and fails the partition after other errors", () => {
   const full = new Stage({ config: SMALL_SEGMENTS });
   full.produced(large("x"));
   full.harness.disk.failNext("syncDirectory", "ENOSPC");

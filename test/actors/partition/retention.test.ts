@@ -24,7 +24,7 @@ function deleteRecords(stage: Stage, offset: number) {
 
 // ---------------------------------------------------------------- DeleteRecords
 
-test("records are deleted up to an offset, or up to what is visible", () => {
+test("deletes records up to an offset, or up to the high watermark", () => {
   const stage = new Stage();
   stage.produced(["a", "b", "c"]);
   stage.produced(["d"]);
@@ -37,7 +37,7 @@ test("records are deleted up to an offset, or up to what is visible", () => {
   assert.equal(stage.produced(["e"]), 4);
 });
 
-test("what cannot be deleted", () => {
+test("rejects a deletion that isn't allowed", () => {
   const stage = new Stage();
   stage.produced(["a"]);
   const refused = { errorCode: ErrorCode.OFFSET_OUT_OF_RANGE, lowWatermark: -1 };
@@ -49,18 +49,18 @@ test("what cannot be deleted", () => {
   assert.equal(deleteRecords(stage, 1).errorCode, ErrorCode.NONE);
 });
 
-test("the answer waits until a crash cannot bring the records back", () => {
+test("replies to DeleteRecords only once the new log start is checkpointed", () => {
   const stage = new Stage();
   stage.produced(["a", "b"]);
   const asked = stage.harness.ask(partition, "deleteRecords", { offset: 1 });
   assert.equal(asked.answered, false);
-  // The broker asks everybody for this file, and us as well.
+  // The broker collects checkpoints from every partition, including this one.
   assert.equal(stage.harness.ask(partition, "checkpoint", {}).value.logStartOffset, 1);
   stage.harness.answer("writeCheckpoints", success(null));
   assert.equal(asked.value.lowWatermark, 1);
 });
 
-test("a deletion that a crash may undo is not answered as done until it is tried again", () => {
+test("fails DeleteRecords until a retry manages to write the checkpoint", () => {
   const stage = new Stage();
   stage.produced(["a", "b", "c"]);
   const unkept = stage.harness.ask(partition, "deleteRecords", { offset: 2 });
@@ -68,7 +68,7 @@ test("a deletion that a crash may undo is not answered as done until it is tried
   const refused = { errorCode: ErrorCode.KAFKA_STORAGE_ERROR, lowWatermark: -1 };
   assert.deepEqual(unkept.value, refused);
   assert.ok(stage.harness.logged.some(({ level }) => level === "warn"));
-  // Also where nothing is left to be deleted, and for what was asked by somebody else.
+  // The same applies when there's nothing left to delete, and for a lower offset.
   for (const offset of [2, 1]) {
     const again = stage.harness.ask(partition, "deleteRecords", { offset });
     assert.equal(again.answered, false);
@@ -83,7 +83,7 @@ test("a deletion that a crash may undo is not answered as done until it is tried
 
 // ---------------------------------------------------------------- retention
 
-test("old segments go by time: aside at once, from disk after a delay", () => {
+test("renames expired segments at once, and unlinks them after a delay", () => {
   const config = {
     "internal.segment.bytes": "1000",
     "retention.ms": String(HOUR_MS),
@@ -102,7 +102,7 @@ test("old segments go by time: aside at once, from disk after a delay", () => {
   assert.equal(stage.produced(["z"]), 2);
 });
 
-test("retention is first checked 30 s after the start, then every interval", () => {
+test("checks retention 30 s after the start, and then at every interval", () => {
   for (let run = 0; run < 20; run++) {
     const stage = new Stage({ config: { "retention.ms": "1000" } });
     stage.produced(["a"]);
@@ -118,7 +118,7 @@ test("retention is first checked 30 s after the start, then every interval", () 
   }
 });
 
-test("a partition made after the first check waits for the next one", () => {
+test("a partition created after the first check waits for the next one", () => {
   const retentionChecks = { firstMs: -40_000, intervalMs: 300_000 };
   const stage = new Stage({ config: { "retention.ms": "1000" }, settings: { retentionChecks } });
   stage.produced(["a"]);
@@ -128,7 +128,7 @@ test("a partition made after the first check waits for the next one", () => {
   assert.equal(stage.listOffset(-2).offset, 1);
 });
 
-test("old segments go by size", () => {
+test("deletes old segments by size", () => {
   const config = { "internal.segment.bytes": "1000", "retention.bytes": "2000" };
   const stage = new Stage({ config });
   for (let i = 0; i < 6; i++) stage.produced(["x".repeat(800)]);
@@ -138,7 +138,7 @@ test("old segments go by size", () => {
   assert.ok(sizeBytes >= 2_000 && sizeBytes < 3_000);
 });
 
-test("a partition that is full takes no records until retention has made room", () => {
+test("a full partition rejects records until retention has made room", () => {
   const stage = new Stage({
     config: {
       "internal.segment.bytes": "1000",
@@ -159,7 +159,7 @@ test("a partition that is full takes no records until retention has made room", 
   assert.equal(batch().errorCode, 0);
 });
 
-test("a retention that is changed is heeded at the next check", () => {
+test("applies a new retention config at the next check", () => {
   const stage = new Stage();
   stage.produced(["a"]);
   stage.harness.advance(2 * HOUR_MS);
@@ -169,14 +169,14 @@ test("a retention that is changed is heeded at the next check", () => {
   assert.equal(stage.listOffset(-2).offset, 1);
 });
 
-test("a segment is closed when its time is over, though nothing is written", () => {
+test("rolls a segment after segment.ms, even without writes", () => {
   const stage = new Stage({ config: { "segment.ms": String(HOUR_MS) } });
   stage.produced(["a"]);
   stage.harness.advance(2 * HOUR_MS);
   assert.equal(logFiles(stage).length, 2);
 });
 
-test("a retention that meets a full disk is tried again, one that meets a bad disk is the end", () => {
+test("retries retention after a full disk, and fails the partition after an I/O error", () => {
   const config = { "retention.ms": "1000" };
   const full = new Stage({ config });
   full.produced(["a"]);
@@ -192,7 +192,7 @@ test("a retention that meets a full disk is tried again, one that meets a bad di
   assert.equal(bad.produce(batchOf(["b"])).value.errorCode, ErrorCode.KAFKA_STORAGE_ERROR);
 });
 
-test("maintenance waits for its turn behind what is being written", () => {
+test("runs maintenance after the write in progress", () => {
   const stage = new Stage({ config: { "retention.ms": "1000" } });
   stage.produced(["a"]);
   stage.harness.disk.hold("write");
@@ -205,7 +205,7 @@ test("maintenance waits for its turn behind what is being written", () => {
 
 // ---------------------------------------------------------------- settings
 
-test("settings change while it runs", () => {
+test("applies config changes at runtime", () => {
   const stage = new Stage();
   stage.configure({ "max.message.bytes": "100" });
   const large = batchOf(["x".repeat(200)]);
@@ -214,7 +214,7 @@ test("settings change while it runs", () => {
   assert.equal(stage.produce(large).value.errorCode, ErrorCode.NONE);
 });
 
-test("settings that come before the log is open are heeded", () => {
+test("applies a config that arrives before the log is open", () => {
   const stage = new Stage({ prepare: ({ disk }) => disk.hold("create") });
   stage.configure({ "max.message.bytes": "100" }, 8);
   stage.harness.disk.open();
@@ -223,9 +223,9 @@ test("settings that come before the log is open are heeded", () => {
   assert.equal(stage.listOffset(-1).leaderEpoch, 8);
 });
 
-// ---------------------------------------------------------------- the ends
+// ---------------------------------------------------------------- closing and removing
 
-test("a close syncs and answers what was begun, refuses what comes, and leaves a clean log", () => {
+test("close finishes pending writes, rejects new ones, and leaves a clean log", () => {
   const stage = new Stage();
   stage.harness.disk.hold("datasync");
   const waiting = stage.produce(batchOf(["a"]));
@@ -249,14 +249,14 @@ test("a close syncs and answers what was begun, refuses what comes, and leaves a
   assert.ok(!next.harness.logged.some(({ event }) => event === "log recovered"));
 });
 
-test("a close under the page-cache policies syncs as well", () => {
+test("close also syncs under the os policy", () => {
   const stage = new Stage({ config: { "gofka.flush.policy": "os" } });
   stage.produced(["a"]);
   const { clean, recoveryPoint } = stage.harness.ask(partition, "close", {}).value;
   assert.deepEqual([clean, recoveryPoint], [true, 1]);
 });
 
-test("a close that cannot sync is not clean", () => {
+test("close isn't clean if the sync fails", () => {
   const stage = new Stage({ config: { "gofka.flush.policy": "os" } });
   stage.produced(["a"]);
   stage.harness.disk.failNext("datasync", "EIO");
@@ -264,7 +264,7 @@ test("a close that cannot sync is not clean", () => {
   assert.deepEqual([clean, recoveryPoint], [false, 0]);
 });
 
-test("a removed partition refuses everything at once, and its directory is gone when it says so", () => {
+test("remove rejects all requests at once, and replies when the directory is gone", () => {
   const stage = new Stage();
   stage.produced(["a"]);
   stage.harness.disk.hold("datasync");
@@ -281,7 +281,7 @@ test("a removed partition refuses everything at once, and its directory is gone 
   assert.deepEqual(new DiskByHand(stage.disk).list("/data"), []);
 });
 
-test("a removal while a batch is being written removes that, too", () => {
+test("remove also deletes a batch that was being written", () => {
   const stage = new Stage();
   stage.harness.disk.hold("write");
   const writing = stage.produce(batchOf(["a"]));
@@ -291,7 +291,7 @@ test("a removal while a batch is being written removes that, too", () => {
   assert.deepEqual(removed.value, success(null));
 });
 
-test("a partition whose log did not open can be removed", () => {
+test("removes a partition whose log failed to open", () => {
   const stage = new Stage({ prepare: ({ disk }) => disk.failNext("create", "EIO") });
   assert.deepEqual(stage.harness.ask(partition, "remove", {}).value, success(null));
   assert.deepEqual(new DiskByHand(stage.disk).list("/data"), []);

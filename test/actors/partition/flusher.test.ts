@@ -8,14 +8,14 @@ import { batchOf, LOG_FILE, partition, Stage } from "./stage.ts";
 const STORAGE_ERROR = ErrorCode.KAFKA_STORAGE_ERROR;
 const policy = (name: string) => ({ config: { "gofka.flush.policy": name } });
 
-/** Of records. */
+/** Returns the names of the segment files that were synced. */
 function syncs(stage: Stage): string[] {
   return stage.harness.disk.requests
     .filter((request) => /^datasync .*\.log$/.test(request))
     .map((request) => request.slice(request.lastIndexOf("/") + 1));
 }
 
-test("group: nothing counts before the sync that began after it has ended", () => {
+test("group: acknowledges a batch only after a sync that started after its write", () => {
   const stage = new Stage(policy("group"));
   stage.harness.disk.hold("datasync");
   const first = stage.produce(batchOf(["a"]));
@@ -35,7 +35,7 @@ test("group: nothing counts before the sync that began after it has ended", () =
   assert.equal(syncs(stage).length, 2);
 });
 
-test("group is what a topic with one replica has, and acks=1 waits as well", () => {
+test("uses group for a topic with one replica, where acks=1 also waits for the sync", () => {
   const stage = new Stage();
   stage.harness.disk.hold("datasync");
   const produced = stage.produce(batchOf(["a"]), { acks: 1 });
@@ -44,7 +44,7 @@ test("group is what a topic with one replica has, and acks=1 waits as well", () 
   assert.equal(produced.value.errorCode, ErrorCode.NONE);
 });
 
-test("each: a sync per batch, and the next batch is written after it", () => {
+test("each: syncs every batch before writing the next", () => {
   const stage = new Stage(policy("each"));
   stage.harness.disk.hold("datasync");
   const first = stage.produce(batchOf(["a"]));
@@ -60,7 +60,7 @@ test("each: a sync per batch, and the next batch is written after it", () => {
   assert.equal(syncs(stage).length, 2);
 });
 
-test("os: counts when written, and nobody syncs", () => {
+test("os: acknowledges a batch once it's written, without syncing", () => {
   const stage = new Stage(policy("os"));
   stage.produced(["a"]);
   assert.equal(stage.fetch(0).highWatermark, 1);
@@ -68,7 +68,7 @@ test("os: counts when written, and nobody syncs", () => {
   assert.deepEqual(syncs(stage), []);
 });
 
-test("os: a full file is synced, behind the producers' backs", () => {
+test("os: syncs a rolled segment in the background", () => {
   const stage = new Stage({
     config: { "gofka.flush.policy": "os", "internal.segment.bytes": "1000" },
   });
@@ -78,7 +78,7 @@ test("os: a full file is synced, behind the producers' backs", () => {
   assert.deepEqual(syncs(stage), ["00000000000000000000.log"]);
 });
 
-test("interval: counts when written, synced that often and only when there is something", () => {
+test("interval: acknowledges at once, and syncs at the interval only if there is new data", () => {
   const stage = new Stage(policy("interval:100"));
   stage.produced(["a"]);
   stage.produced(["b"]);
@@ -92,7 +92,7 @@ test("interval: counts when written, synced that often and only when there is so
   assert.equal(syncs(stage).length, 2);
 });
 
-test("flush.messages syncs after so many records, flush.messages=1 before every answer", () => {
+test("flush.messages=N syncs after N records, and flush.messages=1 before every response", () => {
   const some = new Stage({ config: { "flush.messages": "3" } });
   some.produced(["a", "b"]);
   assert.equal(syncs(some).length, 0);
@@ -104,7 +104,7 @@ test("flush.messages syncs after so many records, flush.messages=1 before every 
   assert.equal(every.produce(batchOf(["a"])).answered, false);
 });
 
-test("a batch in a new file counts when the old file has been synced, too", () => {
+test("acknowledges a batch in a new segment only once the previous segment is synced too", () => {
   const stage = new Stage({ config: { "internal.segment.bytes": "1000" } });
   const isOld = ({ operation, args }: DiskRequest): boolean =>
     operation === "datasync" && "path" in args && args.path === LOG_FILE;
@@ -117,7 +117,7 @@ test("a batch in a new file counts when the old file has been synced, too", () =
   assert.equal(stage.fetch(0).highWatermark, 2);
 });
 
-test("a failed sync: no ack, no retry, no more writes; what was synced before is still read", () => {
+test("after a failed sync, rejects all writes without retrying, and still serves synced records", () => {
   const stage = new Stage();
   stage.produced(["safe"]);
   stage.harness.disk.failNext("datasync", "EIO");
@@ -131,7 +131,7 @@ test("a failed sync: no ack, no retry, no more writes; what was synced before is
   assert.deepEqual(Stage.batches(stage.fetch(0)), [0]);
   assert.equal(stage.fetch(1).errorCode, STORAGE_ERROR);
   assert.equal(stage.fetch(1).highWatermark, -1);
-  // Where the log ends, nobody knows until it has been opened again.
+  // The log end is unknown until the log is reopened.
   assert.equal(stage.listOffset(-1).errorCode, STORAGE_ERROR);
   assert.equal(stage.listOffset(-3).errorCode, STORAGE_ERROR);
   assert.equal(stage.listOffset(8e15).errorCode, STORAGE_ERROR);
@@ -141,7 +141,7 @@ test("a failed sync: no ack, no retry, no more writes; what was synced before is
   assert.equal(deleted.value.errorCode, STORAGE_ERROR);
 });
 
-test("a failed sync refuses all who wait, also those whose sync had not begun", () => {
+test("a failed sync rejects every waiting producer, even those whose sync hadn't started", () => {
   const stage = new Stage();
   stage.harness.disk.hold("datasync");
   const asked = ["a", "b", "c"].map((value) => stage.produce(batchOf([value])));
@@ -153,7 +153,7 @@ test("a failed sync refuses all who wait, also those whose sync had not begun", 
   );
 });
 
-test("a sync that fails while the next batch is being written refuses that one, too", () => {
+test("a failed sync also rejects the batch that is being written", () => {
   const stage = new Stage();
   stage.harness.disk.hold("datasync");
   const first = stage.produce(batchOf(["a"]));
@@ -165,7 +165,7 @@ test("a sync that fails while the next batch is being written refuses that one, 
   assert.equal(second.value.errorCode, STORAGE_ERROR);
 });
 
-test("os: after a failed background sync nothing beyond it is served", () => {
+test("os: serves only synced records after a background sync fails", () => {
   const stage = new Stage({ config: { "gofka.flush.policy": "interval:100" } });
   stage.produced(["a"]);
   stage.harness.advance(100);
@@ -177,7 +177,7 @@ test("os: after a failed background sync nothing beyond it is served", () => {
   assert.equal(stage.fetch(1).errorCode, STORAGE_ERROR);
 });
 
-test("a failed write ends all writing", () => {
+test("rejects all later writes after a failed write", () => {
   const stage = new Stage();
   stage.produced(["safe"]);
   stage.harness.disk.failNext("write", "EIO");
@@ -186,7 +186,7 @@ test("a failed write ends all writing", () => {
   assert.deepEqual(Stage.batches(stage.fetch(0)), [0]);
 });
 
-test("a full disk: the batch is gone, what is there is read, and later writes work again", () => {
+test("rolls back a batch on a full disk, keeps serving reads, and accepts later writes", () => {
   const stage = new Stage({ disk: memoryDisk(5_000) });
   stage.produced(["a".repeat(1_000)]);
   const options = { producerId: 1, producerEpoch: 0 };
@@ -194,7 +194,7 @@ test("a full disk: the batch is gone, what is there is read, and later writes wo
   assert.equal(stage.produce(large).value.errorCode, STORAGE_ERROR);
   assert.equal(stage.fetch(0).highWatermark, 1);
   assert.equal(stage.listOffset(-1).offset, 1);
-  // The refused batch left no trace in its producer's order either.
+  // The rejected batch didn't advance its producer's sequence either.
   assert.equal(stage.produced(["c"], { ...options, baseSequence: 0 }), 1);
   assert.deepEqual(Stage.batches(stage.fetch(0)), [0, 1]);
   assert.deepEqual(Stage.batches(stage.restart().fetch(0)), [0, 1]);
@@ -202,7 +202,7 @@ test("a full disk: the batch is gone, what is there is read, and later writes wo
   assert.equal(told.length, 1);
 });
 
-test("another policy takes effect at once, and what waited is not forgotten", () => {
+test("applies a new flush policy at once, including to batches that are waiting", () => {
   const stage = new Stage(policy("group"));
   stage.harness.disk.hold("datasync");
   const waiting = stage.produce(batchOf(["a"]));
@@ -219,7 +219,7 @@ test("another policy takes effect at once, and what waited is not forgotten", ()
   assert.equal(next.value.baseOffset, 2);
 });
 
-test("the recovery point follows what is surely on disk", () => {
+test("advances the recovery point to what is on disk", () => {
   const stage = new Stage();
   const checkpoint = () => stage.harness.ask(partition, "checkpoint", {}).value;
   stage.produced(["a", "b"]);
@@ -236,13 +236,13 @@ test("the recovery point follows what is surely on disk", () => {
     highWatermark: 2,
     firstDirtyOffset: 0,
   });
-  // Nothing to do, nothing done.
+  // An idle partition does no disk operations.
   const before = stage.harness.disk.requests.length;
   stage.harness.advance(120_000);
   assert.equal(stage.harness.disk.requests.length, before);
 });
 
-test("the recovery point, and the file that tells of it, follow a segment that is full", () => {
+test("advances and checkpoints the recovery point when a segment rolls", () => {
   const stage = new Stage({ config: { "internal.segment.bytes": "100" } });
   stage.produced(["a", "b"]);
   assert.deepEqual(stage.harness.unanswered("writeCheckpoints"), []);
