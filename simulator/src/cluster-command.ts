@@ -11,17 +11,20 @@
 //
 // A resumed run goes on behind the last seed that its file tells of, and adds to its counts.
 
-import { liveFor } from "./cluster-days.ts";
-import type { ClusterResult } from "./cluster-run.ts";
-import { drawDisksCluster, drawStreamsCluster, drawTransactionalCluster } from "./cluster-plan.ts";
-import type { ClusterPlan } from "./cluster-plan.ts";
-import { planOf, runCluster, runPlan } from "./cluster-run.ts";
-import { clusterBugs } from "./planted-cluster-bugs.ts";
-import type { ClusterBug } from "./planted-cluster-bugs.ts";
-import { diskBugs } from "./planted-disk-bugs.ts";
-import { streamsBugs } from "./planted-streams-bugs.ts";
-import { readScenario, scenarioText } from "./scenario.ts";
-import { shrinkPlan } from "./shrink.ts";
+import { liveFor } from "./worlds/cluster/days.ts";
+import type { ClusterResult } from "./worlds/cluster/run.ts";
+import {
+  drawDisksCluster,
+  drawStreamsCluster,
+  drawTransactionalCluster,
+} from "./worlds/cluster/plan.ts";
+import type { ClusterPlan } from "./worlds/cluster/plan.ts";
+import { planOf, runCluster, runPlan } from "./worlds/cluster/run.ts";
+import { clusterBugs } from "./bugs/cluster.ts";
+import type { ClusterBug } from "./bugs/cluster.ts";
+import { diskBugs } from "./bugs/disks.ts";
+import { streamsBugs } from "./bugs/streams.ts";
+import { readScenario, scenarioText, shrinkPlan } from "./worlds/cluster/scenario.ts";
 
 const SAVE_EVERY_MS = 10_000;
 

@@ -11,11 +11,11 @@ import { existsSync, readFileSync, writeFileSync } from "node:fs";
 import { parseArgs } from "node:util";
 import { performance } from "node:perf_hooks";
 import { clusterCommand } from "./cluster-command.ts";
-import { plantedBugs } from "./planted-bugs.ts";
-import type { PlantedBug } from "./planted-bugs.ts";
-import { runSeed, transactionalConfigOf } from "./run.ts";
-import type { RunResult } from "./run.ts";
-import type { WorldConfig } from "./swarm.ts";
+import { plantedBugs } from "./bugs/single-node.ts";
+import type { PlantedBug } from "./bugs/single-node.ts";
+import { runSeed, transactionalConfigOf } from "./worlds/single/run.ts";
+import type { RunResult } from "./worlds/single/run.ts";
+import type { WorldConfig } from "./worlds/single/config.ts";
 
 const { values } = parseArgs({
   options: {

@@ -3,7 +3,7 @@
 
 import assert from "node:assert/strict";
 import { it } from "node:test";
-import { liveFor } from "../src/cluster-days.ts";
+import { liveFor } from "../src/worlds/cluster/days.ts";
 
 it("a cluster stays within bounds, and right, for hours", () => {
   const { violation, expired, compacted, deaths } = liveFor(6);

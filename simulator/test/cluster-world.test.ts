@@ -3,9 +3,9 @@ import { describe, it } from "node:test";
 import { CommittedImage } from "../../src/actors/controller/committed-image.ts";
 import { RaftSteps } from "../../src/actors/raft-node/core/step.ts";
 import { withoutOrder } from "../src/checkers/topic-register.ts";
-import { drawDisksCluster } from "../src/cluster-plan.ts";
-import { runCluster, runPlan } from "../src/cluster-run.ts";
-import { clusterBugs } from "../src/planted-cluster-bugs.ts";
+import { drawDisksCluster } from "../src/worlds/cluster/plan.ts";
+import { runCluster, runPlan } from "../src/worlds/cluster/run.ts";
+import { clusterBugs } from "../src/bugs/cluster.ts";
 import { Log } from "../../src/storage/log.ts";
 
 function methodsOf(prototype: object): readonly unknown[] {

@@ -6,7 +6,7 @@ import { describe, it } from "node:test";
 import { GroupConsumer } from "../../clients/node/src/group/group-consumer.ts";
 import { TransactionalProducer } from "../../clients/node/src/transactions/transactional-producer.ts";
 import { ErrorCode } from "../../protocol/src/kafka/error-codes.ts";
-import type { SimNode } from "../src/sim-node.ts";
+import type { SimNode } from "../src/worlds/sim-node.ts";
 import { SimCluster } from "../../test/support/sim-cluster.ts";
 
 const TOPIC = "orders";

@@ -18,7 +18,7 @@ import {
   DescribeQuorumRequest,
   DescribeQuorumResponse,
 } from "../../protocol/src/kafka/messages/55-describe-quorum.ts";
-import type { ClusterConfig } from "../src/cluster-plan.ts";
+import type { ClusterConfig } from "../src/worlds/cluster/plan.ts";
 import type { ClusterClient } from "../src/workload/cluster-clients.ts";
 import { DiskByHand } from "../../test/support/disk-by-hand.ts";
 import { SimCluster } from "../../test/support/sim-cluster.ts";

@@ -3,10 +3,10 @@
 import assert from "node:assert/strict";
 import { describe, it } from "node:test";
 import { Prng } from "../../src/base/prng.ts";
-import { SimClock, SimWall } from "../src/clock.ts";
-import { Freezer } from "../src/freezer.ts";
-import { Life } from "../src/life.ts";
-import { Scheduler } from "../src/scheduler.ts";
+import { SimClock, SimWall } from "../src/twins/clock.ts";
+import { Freezer } from "../src/core/freezer.ts";
+import { Life } from "../src/core/life.ts";
+import { Scheduler } from "../src/core/scheduler.ts";
 
 function frozenClock() {
   const scheduler = new Scheduler(1);

@@ -4,9 +4,9 @@ import assert from "node:assert/strict";
 import { describe, it } from "node:test";
 import { checkCommitted } from "../src/checkers/group-commits.ts";
 import { OwnershipChecker } from "../src/checkers/group-ownership.ts";
-import { GroupHistory } from "../src/group-history.ts";
-import type { Commit } from "../src/group-history.ts";
-import { Verdict } from "../src/verdict.ts";
+import { GroupHistory } from "../src/workload/groups/history.ts";
+import type { Commit } from "../src/workload/groups/history.ts";
+import { Verdict } from "../src/core/verdict.ts";
 
 describe("committed offsets", () => {
   function told(offset: number | undefined, askedAtMs: number, commits: readonly Commit[]) {

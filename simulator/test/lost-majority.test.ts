@@ -17,7 +17,7 @@ import {
   DescribeQuorumRequest,
   DescribeQuorumResponse,
 } from "../../protocol/src/kafka/messages/55-describe-quorum.ts";
-import { SimDisk } from "../src/disk.ts";
+import { SimDisk } from "../src/twins/disk.ts";
 import { driverOver } from "../../test/support/run-routine.ts";
 import { SimCluster } from "../../test/support/sim-cluster.ts";
 

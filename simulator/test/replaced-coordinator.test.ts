@@ -13,7 +13,7 @@ import {
   FindCoordinatorRequest,
   FindCoordinatorResponse,
 } from "../../protocol/src/kafka/messages/10-find-coordinator.ts";
-import { commitAlone } from "../src/workload/lone-commit.ts";
+import { commitAlone } from "../src/workload/groups/standalone-commit.ts";
 import { SimCluster } from "../../test/support/sim-cluster.ts";
 
 const findApi = { request: FindCoordinatorRequest, response: FindCoordinatorResponse };

@@ -13,7 +13,7 @@ import {
   FindCoordinatorResponse,
 } from "../../protocol/src/kafka/messages/10-find-coordinator.ts";
 import { buildBatch } from "../../protocol/src/kafka/record-batch.ts";
-import * as apis from "../src/transactions/transaction-apis.ts";
+import * as apis from "../src/workload/transactions/apis.ts";
 import { SimCluster } from "../../test/support/sim-cluster.ts";
 
 const findApi = { request: FindCoordinatorRequest, response: FindCoordinatorResponse };

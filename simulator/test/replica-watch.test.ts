@@ -10,8 +10,8 @@ import {
 } from "../../protocol/src/kafka/records/metadata-record.ts";
 import { disk } from "../../src/runtime/routine.ts";
 import { ReplicaWatch } from "../src/checkers/replica-watch.ts";
-import type { SimDisk } from "../src/disk.ts";
-import { Verdict } from "../src/verdict.ts";
+import type { SimDisk } from "../src/twins/disk.ts";
+import { Verdict } from "../src/core/verdict.ts";
 import {
   encodeMetaProperties,
   META_PROPERTIES_FILE,

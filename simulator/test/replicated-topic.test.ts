@@ -8,7 +8,7 @@ import { Fetcher } from "../../clients/node/src/fetcher.ts";
 import { Producer } from "../../clients/node/src/producer.ts";
 import { ErrorCode } from "../../protocol/src/kafka/error-codes.ts";
 import { FetchRequest, FetchResponse } from "../../protocol/src/kafka/messages/01-fetch.ts";
-import type { ClusterConfig } from "../src/cluster-plan.ts";
+import type { ClusterConfig } from "../src/worlds/cluster/plan.ts";
 import type { ClusterClient } from "../src/workload/cluster-clients.ts";
 import { SimCluster } from "../../test/support/sim-cluster.ts";
 

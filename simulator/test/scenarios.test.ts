@@ -1,10 +1,9 @@
 import assert from "node:assert/strict";
 import { readdirSync, readFileSync } from "node:fs";
 import { describe, it } from "node:test";
-import { runPlan } from "../src/cluster-run.ts";
-import { clusterBugs } from "../src/planted-cluster-bugs.ts";
-import { readScenario, scenarioText } from "../src/scenario.ts";
-import { shrinkPlan } from "../src/shrink.ts";
+import { runPlan } from "../src/worlds/cluster/run.ts";
+import { clusterBugs } from "../src/bugs/cluster.ts";
+import { readScenario, scenarioText, shrinkPlan } from "../src/worlds/cluster/scenario.ts";
 
 const SEEDS_MAX = 200;
 const directory = new URL("scenarios/", import.meta.url);

@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
 import { describe, it } from "node:test";
-import { Life } from "../src/life.ts";
-import { SimLog } from "../src/log.ts";
-import { Scheduler } from "../src/scheduler.ts";
+import { Life } from "../src/core/life.ts";
+import { SimLog } from "../src/twins/log.ts";
+import { Scheduler } from "../src/core/scheduler.ts";
 
 /** The order in which events due at one moment happen. */
 function orderOfTies(seed: number): string {

@@ -2,8 +2,8 @@
 
 import assert from "node:assert/strict";
 import { it } from "node:test";
-import { drawCluster } from "../src/cluster-plan.ts";
-import { runPlan } from "../src/cluster-run.ts";
+import { drawCluster } from "../src/worlds/cluster/plan.ts";
+import { runPlan } from "../src/worlds/cluster/run.ts";
 
 it("a world whose clients log in keeps what it answered", () => {
   const replication = {

@@ -2,10 +2,10 @@ import assert from "node:assert/strict";
 import { describe, it } from "node:test";
 import type { Outcome } from "../../protocol/src/base/outcome.ts";
 import type { Connection } from "../../src/runtime/ports.ts";
-import { Life } from "../src/life.ts";
-import { calmNetwork, SimNetwork } from "../src/network.ts";
-import { Scheduler } from "../src/scheduler.ts";
-import { SimMachine, SimSockets } from "../src/sockets.ts";
+import { Life } from "../src/core/life.ts";
+import { calmNetwork, SimNetwork } from "../src/twins/network.ts";
+import { Scheduler } from "../src/core/scheduler.ts";
+import { SimMachine, SimSockets } from "../src/twins/sockets.ts";
 
 function joined(seed: number) {
   const scheduler = new Scheduler(seed);

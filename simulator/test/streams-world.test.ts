@@ -2,9 +2,9 @@
 
 import assert from "node:assert/strict";
 import { describe, it } from "node:test";
-import { drawCluster, drawStreamsCluster } from "../src/cluster-plan.ts";
-import { runCluster, runPlan } from "../src/cluster-run.ts";
-import { streamsBugs } from "../src/planted-streams-bugs.ts";
+import { drawCluster, drawStreamsCluster } from "../src/worlds/cluster/plan.ts";
+import { runCluster, runPlan } from "../src/worlds/cluster/run.ts";
+import { streamsBugs } from "../src/bugs/streams.ts";
 
 const SEEDS = 3;
 const BUG_SEEDS_MAX = 50;

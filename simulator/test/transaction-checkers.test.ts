@@ -9,10 +9,10 @@ import {
   checkShown,
   checkTransactions,
 } from "../src/checkers/transactions.ts";
-import { committedRecords } from "../src/transactions/committed-records.ts";
-import type { Transaction } from "../src/transactions/ledger.ts";
-import { Ledger } from "../src/transactions/ledger.ts";
-import { Verdict } from "../src/verdict.ts";
+import { committedRecords } from "../src/workload/transactions/committed-reader.ts";
+import type { Transaction } from "../src/workload/transactions/ledger.ts";
+import { Ledger } from "../src/workload/transactions/ledger.ts";
+import { Verdict } from "../src/core/verdict.ts";
 
 function brokenBy(check: (verdict: Verdict) => void): string | undefined {
   const verdict = new Verdict(() => 0);

@@ -8,15 +8,15 @@ import {
   MetadataRequest,
   MetadataResponse,
 } from "../../protocol/src/kafka/messages/03-metadata.ts";
-import { SimClock, SimWall } from "../src/clock.ts";
-import { calmDisk, SimDisk } from "../src/disk.ts";
-import { Life } from "../src/life.ts";
-import { calmNetwork, SimNetwork } from "../src/network.ts";
-import { SimPeerNetwork } from "../src/peers.ts";
-import { SimRandom } from "../src/random.ts";
-import { Scheduler } from "../src/scheduler.ts";
-import { SimNode } from "../src/sim-node.ts";
-import { SimMachine, SimSockets } from "../src/sockets.ts";
+import { SimClock, SimWall } from "../src/twins/clock.ts";
+import { calmDisk, SimDisk } from "../src/twins/disk.ts";
+import { Life } from "../src/core/life.ts";
+import { calmNetwork, SimNetwork } from "../src/twins/network.ts";
+import { SimPeerNetwork } from "../src/twins/peers.ts";
+import { SimRandom } from "../src/twins/random.ts";
+import { Scheduler } from "../src/core/scheduler.ts";
+import { SimNode } from "../src/worlds/sim-node.ts";
+import { SimMachine, SimSockets } from "../src/twins/sockets.ts";
 
 const metadataApi = { request: MetadataRequest, response: MetadataResponse };
 

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { spawnSync } from "node:child_process";
 import { fileURLToPath } from "node:url";
 import { describe, it } from "node:test";
-import { runSeed, transactionalConfigOf } from "../src/run.ts";
+import { runSeed, transactionalConfigOf } from "../src/worlds/single/run.ts";
 
 const main = fileURLToPath(new URL("../src/main.ts", import.meta.url));
 

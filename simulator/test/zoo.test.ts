@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { describe, it } from "node:test";
-import { plantedBugs } from "../src/planted-bugs.ts";
-import { provokingConfigOf, runSeed } from "../src/run.ts";
+import { plantedBugs } from "../src/bugs/single-node.ts";
+import { provokingConfigOf, runSeed } from "../src/worlds/single/run.ts";
 
 /** Most take a few; that the power goes in the one wrong moment of a swap may take a hundred. */
 const SEEDS_MAX = 250;

@@ -3,9 +3,9 @@
 import assert from "node:assert/strict";
 import { describe, it } from "node:test";
 import { realClock } from "../../protocol/src/adapters/clock.ts";
-import { SimClock, SimWall } from "../../simulator/src/clock.ts";
-import { Life } from "../../simulator/src/life.ts";
-import { Scheduler } from "../../simulator/src/scheduler.ts";
+import { SimClock, SimWall } from "../../simulator/src/twins/clock.ts";
+import { Life } from "../../simulator/src/core/life.ts";
+import { Scheduler } from "../../simulator/src/core/scheduler.ts";
 import { clockContract } from "./clock.contract.ts";
 import { realProgress, simProgress } from "./support.ts";
 

@@ -5,7 +5,7 @@ import { describe, it } from "node:test";
 import { Prng } from "../../src/base/prng.ts";
 import type { Random } from "../../src/runtime/ports.ts";
 import { realRandom } from "../../protocol/src/adapters/random.ts";
-import { SimRandom } from "../../simulator/src/random.ts";
+import { SimRandom } from "../../simulator/src/twins/random.ts";
 
 function randomContract(name: string, make: () => Random): void {
   describe(`Random: ${name}`, () => {

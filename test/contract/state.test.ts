@@ -8,7 +8,7 @@ import { tmpdir } from "node:os";
 import { DatabaseSync } from "node:sqlite";
 import { describe, it } from "node:test";
 import { Prng } from "../../src/base/prng.ts";
-import { SimStateDirectory } from "../../simulator/src/state-directory.ts";
+import { SimStateDirectory } from "../../simulator/src/twins/state-directory.ts";
 import type { StateBatch, RowWrite } from "../../clients/streams/src/state/backend.ts";
 import { MemoryStateDirectory } from "../../clients/streams/src/state/backend.ts";
 import { bootIdAt } from "../../protocol/src/adapters/boot-id.ts";

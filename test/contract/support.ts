@@ -3,7 +3,7 @@
 
 import assert from "node:assert/strict";
 import { performance } from "node:perf_hooks";
-import type { Scheduler } from "../../simulator/src/scheduler.ts";
+import type { Scheduler } from "../../simulator/src/core/scheduler.ts";
 
 export type Progress = {
   /** Fails when it has not happened within ten seconds, real or virtual. */

@@ -12,12 +12,12 @@ import { Cluster } from "../../clients/node/src/cluster.ts";
 import { Gofka } from "../../src/library/index.ts";
 import { tcpSockets } from "../../src/net/sockets.ts";
 import { realClock } from "../../protocol/src/adapters/clock.ts";
-import { drawTransactions } from "../../simulator/src/transactions/transaction-draw.ts";
-import type { TransactionDraw } from "../../simulator/src/transactions/transaction-draw.ts";
-import type { TransactionalClient } from "../../simulator/src/transactions/transactional-client.ts";
-import { transactionTopics } from "../../simulator/src/transactions/transaction-topics.ts";
-import { TransactionWork } from "../../simulator/src/transactions/transaction-work.ts";
-import { Verdict } from "../../simulator/src/verdict.ts";
+import { drawTransactions } from "../../simulator/src/workload/transactions/config.ts";
+import type { TransactionDraw } from "../../simulator/src/workload/transactions/config.ts";
+import type { TransactionalClient } from "../../simulator/src/workload/transactions/client.ts";
+import { transactionTopics } from "../../simulator/src/workload/transactions/topics.ts";
+import { TransactionWork } from "../../simulator/src/workload/transactions/workload.ts";
+import { Verdict } from "../../simulator/src/core/verdict.ts";
 import type { FailingNode } from "../support/failover/story.ts";
 import { against, Checks } from "./harness.ts";
 

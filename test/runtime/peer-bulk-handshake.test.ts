@@ -6,8 +6,8 @@ import { encodePeerMessage } from "../../src/runtime/peers/message-codec.ts";
 import { BULK_PREFIX } from "../../src/runtime/peers/bulk-stream.ts";
 import { frameOf } from "../../src/runtime/peers/frames.ts";
 import type { Connection } from "../../src/runtime/ports.ts";
-import { Life } from "../../simulator/src/life.ts";
-import { SimMachine, SimSockets } from "../../simulator/src/sockets.ts";
+import { Life } from "../../simulator/src/core/life.ts";
+import { SimMachine, SimSockets } from "../../simulator/src/twins/sockets.ts";
 import { setUp, WORKERS } from "../support/peer-workers.ts";
 import { CLIENT_PORT, SHARED_PORT } from "../support/talker.ts";
 

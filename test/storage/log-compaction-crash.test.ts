@@ -6,7 +6,7 @@ import assert from "node:assert/strict";
 import { describe, it } from "node:test";
 import { Prng } from "../../src/base/prng.ts";
 import type { Routine } from "../../src/runtime/routine.ts";
-import type { SimDisk } from "../../simulator/src/disk.ts";
+import type { SimDisk } from "../../simulator/src/twins/disk.ts";
 import { Log } from "../../src/storage/log.ts";
 import type { LogSettings, RecoveryReport } from "../../src/storage/log.ts";
 import type { Found } from "../support/compaction-fixtures.ts";

@@ -13,7 +13,7 @@ import {
   stampLeaderEpoch,
 } from "../../protocol/src/kafka/record-batch.ts";
 import type { Routine } from "../../src/runtime/routine.ts";
-import type { SimDisk } from "../../simulator/src/disk.ts";
+import type { SimDisk } from "../../simulator/src/twins/disk.ts";
 import { batchInfoAt, Log } from "../../src/storage/log.ts";
 import type { Batch, DamagedRange, LogSettings, RecoveryReport } from "../../src/storage/log.ts";
 import { ProducerStates } from "../../src/storage/producers/producer-states.ts";

@@ -5,7 +5,7 @@ import type { BatchOptions } from "../../protocol/src/kafka/record-batch.ts";
 import { buildBatch } from "../../protocol/src/kafka/record-batch.ts";
 import type { Disk, DiskRequest } from "../../src/runtime/ports.ts";
 import { disk } from "../../src/runtime/routine.ts";
-import { calmDisk, SimDisk } from "../../simulator/src/disk.ts";
+import { calmDisk, SimDisk } from "../../simulator/src/twins/disk.ts";
 import type { LogOptions, LogSettings } from "../../src/storage/log.ts";
 import { batchInfoAt } from "../../src/storage/log.ts";
 import type { Batch } from "../../src/storage/log.ts";

@@ -6,7 +6,7 @@ import { Prng } from "../../src/base/prng.ts";
 import type { Role } from "../../src/actors/partition/messages.ts";
 import type { LogPosition } from "../../src/actors/replication/messages.ts";
 import type { Disk } from "../../src/runtime/ports.ts";
-import { calmDisk, SimDisk } from "../../simulator/src/disk.ts";
+import { calmDisk, SimDisk } from "../../simulator/src/twins/disk.ts";
 import type { ActorHarness } from "./actor-harness.ts";
 
 export type Position = LogPosition & { readonly logStartOffset: number };

@@ -4,10 +4,10 @@
 import { strict as assert } from "node:assert";
 import type { ApiPair } from "../../clients/node/src/connection.ts";
 import type { Draft, Infer, Message, Shape } from "../../protocol/src/kafka/schema.ts";
-import type { ClusterConfig } from "../../simulator/src/cluster-plan.ts";
-import { drawCluster } from "../../simulator/src/cluster-plan.ts";
-import { ClusterWorld } from "../../simulator/src/cluster-world.ts";
-import type { SimNode } from "../../simulator/src/sim-node.ts";
+import type { ClusterConfig } from "../../simulator/src/worlds/cluster/plan.ts";
+import { drawCluster } from "../../simulator/src/worlds/cluster/plan.ts";
+import { ClusterWorld } from "../../simulator/src/worlds/cluster/world.ts";
+import type { SimNode } from "../../simulator/src/worlds/sim-node.ts";
 import type { ClusterClient } from "../../simulator/src/workload/cluster-clients.ts";
 
 /** Of virtual time. */

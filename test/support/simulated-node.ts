@@ -3,15 +3,15 @@
 import assert from "node:assert/strict";
 import type { BrokerSettings } from "../../src/config/broker-config.ts";
 import type { Cluster } from "../../clients/node/src/cluster.ts";
-import { SimClock, SimWall } from "../../simulator/src/clock.ts";
-import { SimDisk } from "../../simulator/src/disk.ts";
-import { Life } from "../../simulator/src/life.ts";
-import { SimNetwork } from "../../simulator/src/network.ts";
-import { SimPeerNetwork } from "../../simulator/src/peers.ts";
-import { SimRandom } from "../../simulator/src/random.ts";
-import { Scheduler } from "../../simulator/src/scheduler.ts";
-import { SimNode } from "../../simulator/src/sim-node.ts";
-import { SimMachine, SimSockets } from "../../simulator/src/sockets.ts";
+import { SimClock, SimWall } from "../../simulator/src/twins/clock.ts";
+import { SimDisk } from "../../simulator/src/twins/disk.ts";
+import { Life } from "../../simulator/src/core/life.ts";
+import { SimNetwork } from "../../simulator/src/twins/network.ts";
+import { SimPeerNetwork } from "../../simulator/src/twins/peers.ts";
+import { SimRandom } from "../../simulator/src/twins/random.ts";
+import { Scheduler } from "../../simulator/src/core/scheduler.ts";
+import { SimNode } from "../../simulator/src/worlds/sim-node.ts";
+import { SimMachine, SimSockets } from "../../simulator/src/twins/sockets.ts";
 
 /** What the settings have to say that the node is at. */
 export const simulatedAddress = { host: "node", port: 9092 };

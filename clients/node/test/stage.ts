@@ -4,11 +4,11 @@ import { Prng } from "../../../src/base/prng.ts";
 import type { ClientOptions } from "../src/cluster.ts";
 import { Cluster } from "../src/cluster.ts";
 import type { ClientPorts } from "../src/connection.ts";
-import { SimClock, SimWall } from "../../../simulator/src/clock.ts";
-import { Life } from "../../../simulator/src/life.ts";
-import { calmNetwork, SimNetwork } from "../../../simulator/src/network.ts";
-import { Scheduler } from "../../../simulator/src/scheduler.ts";
-import { SimMachine, SimSockets } from "../../../simulator/src/sockets.ts";
+import { SimClock, SimWall } from "../../../simulator/src/twins/clock.ts";
+import { Life } from "../../../simulator/src/core/life.ts";
+import { calmNetwork, SimNetwork } from "../../../simulator/src/twins/network.ts";
+import { Scheduler } from "../../../simulator/src/core/scheduler.ts";
+import { SimMachine, SimSockets } from "../../../simulator/src/twins/sockets.ts";
 import { FakeBroker } from "./fake-broker.ts";
 
 export class Stage {

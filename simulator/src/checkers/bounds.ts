@@ -2,7 +2,7 @@
 // nobody asks for anything nothing waits at all.
 
 import type { WorkerStats } from "../../../src/runtime/ports.ts";
-import type { Verdict } from "../verdict.ts";
+import type { Verdict } from "../core/verdict.ts";
 
 /** Far above what a world of this size may ever have under way, far below what would hurt. */
 const MESSAGES_MAX = 20_000;

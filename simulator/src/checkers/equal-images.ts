@@ -3,8 +3,8 @@
 
 import { CommittedImage } from "../../../src/actors/controller/committed-image.ts";
 import { encodeMetadataRecord } from "../../../protocol/src/kafka/records/metadata-record.ts";
-import { replaceMethod } from "../replace-method.ts";
-import type { Verdict } from "../verdict.ts";
+import { replaceMethod } from "../core/replace-method.ts";
+import type { Verdict } from "../core/verdict.ts";
 
 /** All of an image is costly to look at: it is at one offset in so many. What differs once does so for long. */
 const ONE_IN = 4;

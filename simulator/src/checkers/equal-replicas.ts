@@ -6,9 +6,9 @@ import {
   batchSizeAt,
   nextOffsetOf,
 } from "../../../protocol/src/kafka/record-batch.ts";
-import { pathsOfPartition } from "../data-directories.ts";
-import type { SimDisk } from "../disk.ts";
-import type { Verdict } from "../verdict.ts";
+import { pathsOfPartition } from "../worlds/data-directories.ts";
+import type { SimDisk } from "../twins/disk.ts";
+import type { Verdict } from "../core/verdict.ts";
 
 type Batches = ReadonlyMap<number, Uint8Array>;
 

@@ -14,9 +14,9 @@ import {
   recordsOf,
 } from "../../../protocol/src/kafka/record-batch.ts";
 import type { RecordView } from "../../../protocol/src/kafka/record-batch.ts";
-import type { History, PartitionHistory, Send } from "../history.ts";
-import { idOf } from "../material.ts";
-import type { Verdict } from "../verdict.ts";
+import type { History, PartitionHistory, Send } from "../workload/history.ts";
+import { idOf } from "../workload/history.ts";
+import type { Verdict } from "../core/verdict.ts";
 
 /** One record as it lies in the log. */
 export type LoggedRecord = {

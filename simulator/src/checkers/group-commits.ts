@@ -2,8 +2,8 @@
 // what somebody did commit, and nobody is known to have committed something else after it. A commit
 // without an answer may be carried out at any later time.
 
-import type { Commit, GroupHistory } from "../group-history.ts";
-import type { Verdict } from "../verdict.ts";
+import type { Commit, GroupHistory } from "../workload/groups/history.ts";
+import type { Verdict } from "../core/verdict.ts";
 
 /** `offset`: undefined when the group has none. */
 export type ToldOffset = { readonly key: string; readonly offset: number | undefined };

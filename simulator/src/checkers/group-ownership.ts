@@ -5,9 +5,9 @@
 import type { Identity } from "../../../clients/node/src/group/membership.ts";
 import type { TopicPartition } from "../../../clients/node/src/group/topic-partition.ts";
 import { keyOf } from "../../../clients/node/src/group/topic-partition.ts";
-import type { GroupHistory } from "../group-history.ts";
-import { whoIs } from "../group-history.ts";
-import type { Verdict } from "../verdict.ts";
+import type { GroupHistory } from "../workload/groups/history.ts";
+import { whoIs } from "../workload/groups/history.ts";
+import type { Verdict } from "../core/verdict.ts";
 
 export type GroupKind = {
   readonly protocol: "classic" | "consumer" | "mixed";

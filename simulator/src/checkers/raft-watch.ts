@@ -11,10 +11,10 @@ import type { RaftEffect, RaftEvent, RaftState } from "../../../src/actors/raft-
 import { votersOf } from "../../../src/actors/raft-node/core/state.ts";
 import { RaftSteps } from "../../../src/actors/raft-node/core/step.ts";
 import { isVoter, majorityOf } from "../../../src/actors/raft-node/core/voters.ts";
-import type { SimDisk } from "../disk.ts";
-import { durableMetadata } from "../durable-log.ts";
-import { replaceMethod } from "../replace-method.ts";
-import type { Verdict } from "../verdict.ts";
+import type { SimDisk } from "../twins/disk.ts";
+import { durableMetadata } from "./durable-log.ts";
+import { replaceMethod } from "../core/replace-method.ts";
+import type { Verdict } from "../core/verdict.ts";
 
 /** Where a world's nodes keep their metadata. */
 export const METADATA_DIRECTORY = "/data/gofka-metadata-0";

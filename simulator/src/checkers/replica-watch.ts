@@ -5,24 +5,23 @@
 //   eligible has all of it, on the disk that it is registered with; two logs that have a batch of one epoch at one
 //   offset have the same.
 
-import { CommittedImage } from "../../../src/actors/controller/committed-image.ts";
 import { need } from "../../../protocol/src/base/outcome.ts";
-import type { MetadataImage, PartitionRegistration } from "../../../src/metadata/image.ts";
 import { crcOf, leaderEpochOf } from "../../../protocol/src/kafka/record-batch.ts";
+import { CommittedImage } from "../../../src/actors/controller/committed-image.ts";
+import type { MetadataImage, PartitionRegistration } from "../../../src/metadata/image.ts";
 import type { Routine } from "../../../src/runtime/routine.ts";
 import { attempt } from "../../../src/runtime/routine.ts";
 import type { Batch } from "../../../src/storage/log.ts";
 import { Log } from "../../../src/storage/log.ts";
-import { pathsOfPartition } from "../data-directories.ts";
-import type { SimDisk } from "../disk.ts";
-import type { DurableBatch } from "../durable-log.ts";
-import { durableBatches } from "../durable-log.ts";
+import { DATA_DIRECTORIES, directoryIdOn, pathsOfPartition } from "../worlds/data-directories.ts";
+import type { SimDisk } from "../twins/disk.ts";
+import type { DurableBatch } from "./durable-log.ts";
+import { durableBatches } from "./durable-log.ts";
+import { replaceMethod } from "../core/replace-method.ts";
+import type { Verdict } from "../core/verdict.ts";
 import { checkEqualReplicas } from "./equal-replicas.ts";
-import { RegisteredDisks } from "./registered-disk.ts";
-import { replaceMethod } from "../replace-method.ts";
-import type { Verdict } from "../verdict.ts";
 
-export type Replicated = {
+type Replicated = {
   readonly topic: string;
   readonly minInSync: number;
   /** What counts is on disk; else only the logs are compared. */
@@ -254,4 +253,37 @@ function crcAt(disk: SimDisk, name: string, offset: number): number | undefined 
     if (batch !== undefined) return batch.crc;
   }
   return undefined;
+}
+
+// The disk that the cluster counts on when it speaks of a node. A disk may be lost, or set back to an older copy,
+// while a change that counts on it is on its way to being committed: the old one is meant until the node registers
+// anew.
+
+class RegisteredDisks {
+  /** Number of disks that a node had had when its latest registration was first seen. */
+  readonly #seen = new Map<number, { readonly brokerEpoch: number; readonly disks: number }>();
+  readonly #disksOf: (nodeId: number) => readonly SimDisk[];
+
+  constructor(disksOf: (nodeId: number) => readonly SimDisk[]) {
+    this.#disksOf = disksOf;
+  }
+
+  look(image: MetadataImage): void {
+    for (const { brokerId, brokerEpoch } of image.brokers().values()) {
+      const seen = this.#seen.get(brokerId);
+      if (seen !== undefined && seen.brokerEpoch >= brokerEpoch) continue;
+      this.#seen.set(brokerId, { brokerEpoch, disks: this.#disksOf(brokerId).length });
+    }
+  }
+
+  /** That disk, and those that came after it: a node goes on writing after one of its directories was deleted. */
+  of(image: MetadataImage, nodeId: number): readonly SimDisk[] {
+    const logDirs = image.brokers().get(nodeId)?.logDirs ?? [];
+    const disks = this.#disksOf(nodeId);
+    const at = disks.slice(0, this.#seen.get(nodeId)?.disks).findLastIndex((disk) => {
+      const found = DATA_DIRECTORIES.map((directory) => directoryIdOn(disk, directory));
+      return logDirs.length > 0 && logDirs.every((directoryId) => found.includes(directoryId));
+    });
+    return at < 0 ? [] : disks.slice(at);
+  }
 }

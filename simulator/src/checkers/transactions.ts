@@ -2,9 +2,9 @@
 // committed transaction, nothing of another, none in part; and so the sum of money never changes, and what is
 // copied in transactions is there once.
 
-import { readText } from "../transactions/ledger.ts";
-import type { Transaction } from "../transactions/ledger.ts";
-import type { Verdict } from "../verdict.ts";
+import { readText } from "../workload/transactions/ledger.ts";
+import type { Transaction } from "../workload/transactions/ledger.ts";
+import type { Verdict } from "../core/verdict.ts";
 
 export type ShownRecord = { readonly offset: number; readonly text: string };
 

@@ -2,7 +2,7 @@
 // eligible was left: the metadata says so with the election.
 
 import { CommittedImage } from "../../../src/actors/controller/committed-image.ts";
-import { replaceMethod } from "../replace-method.ts";
+import { replaceMethod } from "../core/replace-method.ts";
 
 const RECOVERING = 1;
 

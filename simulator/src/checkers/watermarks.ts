@@ -1,8 +1,8 @@
 // The high watermark and the log start only move forward, as one reader sees them. A deletion under
 // way when a worker dies may be undone by that, unless it has been answered; the log's end is not.
 
-import type { PartitionHistory } from "../history.ts";
-import type { Verdict } from "../verdict.ts";
+import type { PartitionHistory } from "../workload/history.ts";
+import type { Verdict } from "../core/verdict.ts";
 
 type Marks = {
   readonly highWatermark: number;

@@ -6,8 +6,8 @@ import { FrameReader } from "../../../clients/node/src/frame-reader.ts";
 import { readRequestHeader } from "../../../protocol/src/kafka/frame.ts";
 import { Reader, WireError } from "../../../protocol/src/kafka/wire.ts";
 import type { Connection, Sockets } from "../../../src/runtime/ports.ts";
-import type { Life } from "../life.ts";
-import type { Verdict } from "../verdict.ts";
+import type { Life } from "../core/life.ts";
+import type { Verdict } from "../core/verdict.ts";
 
 const FRAME_BYTES_MAX = 256 * 1024 * 1024;
 const PRODUCE = 0;

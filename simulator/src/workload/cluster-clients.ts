@@ -8,16 +8,16 @@ import { Cluster } from "../../../clients/node/src/cluster.ts";
 import { Producer } from "../../../clients/node/src/producer.ts";
 import { ErrorCode } from "../../../protocol/src/kafka/error-codes.ts";
 import type { TopicOperation } from "../checkers/topic-register.ts";
-import { SimClock } from "../clock.ts";
-import type { SimWall } from "../clock.ts";
-import type { ClusterOperation, ClusterPlan } from "../cluster-plan.ts";
-import { Freezer } from "../freezer.ts";
-import { Life } from "../life.ts";
-import type { SimNetwork } from "../network.ts";
-import { asAdmin } from "../secured.ts";
-import { SimRandom } from "../random.ts";
-import type { Scheduler } from "../scheduler.ts";
-import { SimMachine, SimSockets } from "../sockets.ts";
+import { SimClock } from "../twins/clock.ts";
+import type { SimWall } from "../twins/clock.ts";
+import type { ClusterOperation, ClusterPlan } from "../worlds/cluster/plan.ts";
+import { Freezer } from "../core/freezer.ts";
+import { Life } from "../core/life.ts";
+import type { SimNetwork } from "../twins/network.ts";
+import { asAdmin } from "../worlds/cluster/security.ts";
+import { SimRandom } from "../twins/random.ts";
+import type { Scheduler } from "../core/scheduler.ts";
+import { SimMachine, SimSockets } from "../twins/sockets.ts";
 
 export const CLIENT_PORT = 9092;
 /** One partition for each node; nobody deletes it. */

@@ -9,10 +9,10 @@ import {
   ListOffsetsRequest,
   ListOffsetsResponse,
 } from "../../../protocol/src/kafka/messages/02-list-offsets.ts";
-import type { Verdict } from "../verdict.ts";
+import type { Verdict } from "../core/verdict.ts";
 import type { ClusterClient } from "./cluster-clients.ts";
 import { RECORDS_TOPIC } from "./cluster-clients.ts";
-import { commitAlone } from "./lone-commit.ts";
+import { commitAlone } from "./groups/standalone-commit.ts";
 
 const PAUSE_MS = 60;
 const LATEST = -1n;

@@ -6,8 +6,8 @@ import { ErrorCode } from "../../../protocol/src/kafka/error-codes.ts";
 import { FetchRequest, FetchResponse } from "../../../protocol/src/kafka/messages/01-fetch.ts";
 import { REPLACED_WITHIN_MS } from "../../../src/runtime/awake-clock.ts";
 import type { ReplicaWatch } from "../checkers/replica-watch.ts";
-import type { SimNode } from "../sim-node.ts";
-import type { Verdict } from "../verdict.ts";
+import type { SimNode } from "../worlds/sim-node.ts";
+import type { Verdict } from "../core/verdict.ts";
 import type { ClusterClient } from "./cluster-clients.ts";
 import { CLIENT_PORT, RECORDS_TOPIC } from "./cluster-clients.ts";
 

@@ -3,21 +3,22 @@
 
 import { Cluster } from "../../../clients/node/src/cluster.ts";
 import type { ClientPorts } from "../../../clients/node/src/connection.ts";
+import type { TopicPartition } from "../../../clients/node/src/group/topic-partition.ts";
 import type { Prng } from "../../../src/base/prng.ts";
 import type { Clock, SocketAddress } from "../../../src/runtime/ports.ts";
 import type { WireWatch } from "../checkers/wire-watch.ts";
-import { SimClock } from "../clock.ts";
-import { Freezer } from "../freezer.ts";
-import type { GroupHistories } from "../group-history.ts";
-import type { SimWall } from "../clock.ts";
-import type { History } from "../history.ts";
-import { Life } from "../life.ts";
-import { SimRandom } from "../random.ts";
-import type { Scheduler } from "../scheduler.ts";
-import type { TransactionalClient } from "../transactions/transactional-client.ts";
-import { SimSockets } from "../sockets.ts";
-import type { SimMachine } from "../sockets.ts";
-import type { Verdict } from "../verdict.ts";
+import type { SimWall } from "../twins/clock.ts";
+import { SimClock } from "../twins/clock.ts";
+import { Freezer } from "../core/freezer.ts";
+import type { GroupHistories } from "./groups/history.ts";
+import type { History } from "./history.ts";
+import { Life } from "../core/life.ts";
+import { SimRandom } from "../twins/random.ts";
+import type { Scheduler } from "../core/scheduler.ts";
+import type { SimMachine } from "../twins/sockets.ts";
+import { SimSockets } from "../twins/sockets.ts";
+import type { TransactionalClient } from "./transactions/client.ts";
+import type { Verdict } from "../core/verdict.ts";
 
 /** What all clients of a world share. */
 export type Stage = {
@@ -106,4 +107,12 @@ export class SimClient {
   end(): void {
     this.life.end();
   }
+}
+
+// The partitions of a world's topics.
+
+export function allPartitions(topics: Stage["topics"]): TopicPartition[] {
+  return topics.flatMap(({ name: topic, partitions }) =>
+    Array.from({ length: partitions }, (_, partition) => ({ topic, partition })),
+  );
 }

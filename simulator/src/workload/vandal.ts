@@ -3,8 +3,8 @@
 
 import type { Prng } from "../../../src/base/prng.ts";
 import type { Connection, Sockets } from "../../../src/runtime/ports.ts";
-import { SimSockets } from "../sockets.ts";
-import type { SimMachine } from "../sockets.ts";
+import { SimSockets } from "../twins/sockets.ts";
+import type { SimMachine } from "../twins/sockets.ts";
 import type { SimClient } from "./sim-client.ts";
 
 const HTTP = "GET / HTTP/1.1\r\nhost: broker\r\n\r\n";

@@ -15,7 +15,7 @@ import { MetadataImage, ResourceType } from "../../../src/metadata/image.ts";
 import { ErrorCode } from "../../../protocol/src/kafka/error-codes.ts";
 import type { Calls } from "../../../src/runtime/actor.ts";
 import type { Disk } from "../../../src/runtime/ports.ts";
-import { SimDisk } from "../../../simulator/src/disk.ts";
+import { SimDisk } from "../../../simulator/src/twins/disk.ts";
 import type { Asked } from "../../support/actor-harness.ts";
 import { ActorHarness } from "../../support/actor-harness.ts";
 import { settingsOf } from "./plan-context.ts";

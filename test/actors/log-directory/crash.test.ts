@@ -8,7 +8,7 @@ import { test } from "node:test";
 import { logDirectoryActor } from "../../../src/actors/log-directory/log-directory.ts";
 import { logDirectoryRef } from "../../../src/actors/log-directory/messages.ts";
 import { Prng } from "../../../src/base/prng.ts";
-import { SimDisk } from "../../../simulator/src/disk.ts";
+import { SimDisk } from "../../../simulator/src/twins/disk.ts";
 import { ActorHarness } from "../../support/actor-harness.ts";
 import { DIRECTORY } from "./bench.ts";
 

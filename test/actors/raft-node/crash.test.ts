@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { describe, test } from "node:test";
 import { Prng } from "../../../src/base/prng.ts";
-import { SimDisk } from "../../../simulator/src/disk.ts";
+import { SimDisk } from "../../../simulator/src/twins/disk.ts";
 import type { Proposed } from "./raft-harness.ts";
 import { RaftLife } from "./raft-harness.ts";
 

@@ -7,7 +7,7 @@ import { Gofka } from "../../../../src/library/index.ts";
 import { tcpSockets } from "../../../../src/net/sockets.ts";
 import { realClock } from "../../../../protocol/src/adapters/clock.ts";
 import { realRandom } from "../../../../protocol/src/adapters/random.ts";
-import { SimStateDirectory } from "../../../../simulator/src/state-directory.ts";
+import { SimStateDirectory } from "../../../../simulator/src/twins/state-directory.ts";
 import { bytes, keyValueStore, StreamsBuilder, text } from "../../src/index.ts";
 import { StreamsBase } from "../../src/app/streams.ts";
 import type { StreamsPorts } from "../../src/app/streams.ts";

@@ -2,7 +2,7 @@
 
 import assert from "node:assert/strict";
 import { describe, test } from "node:test";
-import { SimStateDirectory } from "../../../../simulator/src/state-directory.ts";
+import { SimStateDirectory } from "../../../../simulator/src/twins/state-directory.ts";
 import { int64, text } from "../../src/serdes.ts";
 import type { ChangelogRecord } from "../../src/state/store-definition.ts";
 import { suppressionStore } from "../../src/state/buffer-stores.ts";

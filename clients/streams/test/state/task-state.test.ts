@@ -4,7 +4,7 @@
 import assert from "node:assert/strict";
 import { describe, it } from "node:test";
 import { Prng } from "../../../../src/base/prng.ts";
-import { SimStateDirectory } from "../../../../simulator/src/state-directory.ts";
+import { SimStateDirectory } from "../../../../simulator/src/twins/state-directory.ts";
 import { cacheBudgets } from "../../src/state/cache-budget.ts";
 import type { ChangelogRecord, StoreDefinition } from "../../src/state/store-definition.ts";
 import { MemoryBackend } from "../../src/state/backend.ts";

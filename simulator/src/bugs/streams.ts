@@ -1,0 +1,174 @@
+// Known bugs of applications of streams, most of them under exactly-once, planted like the others (planted-cluster-bugs.ts).
+
+import { Fetcher } from "../../../clients/node/src/fetcher.ts";
+import { GroupConsumer } from "../../../clients/node/src/group/group-consumer.ts";
+import type { Commit, Done } from "../../../clients/streams/src/app/streams-producer.ts";
+import {
+  GroupSession,
+  ExactlyOnceProducer,
+} from "../../../clients/streams/src/app/streams-producer.ts";
+import { ActiveTask } from "../../../clients/streams/src/app/active-task.ts";
+import { StateUpdater } from "../../../clients/streams/src/app/state-updater.ts";
+import { TaskState } from "../../../clients/streams/src/state/task-state.ts";
+import { Task } from "../../../clients/streams/src/task/task.ts";
+import type { ClusterOdds } from "../worlds/cluster/plan.ts";
+import { streamsWorld } from "../worlds/cluster/plan.ts";
+import type { ClusterBug } from "./cluster.ts";
+import { replaceMethod } from "../core/replace-method.ts";
+import type { StreamsDraw } from "../workload/streams/config.ts";
+
+const restless: StreamsDraw = {
+  processes: 2,
+  partitions: 2,
+  words: 4,
+  wordMs: 10,
+  isExactlyOnce: true,
+  isCached: false,
+  standbys: 0,
+  recoveryLagMax: 10_000,
+  commitMs: 100,
+  transactionMs: 1_000,
+  killMs: 1_500,
+  freezeMs: 0,
+  moveMs: 2_000,
+  powerCutPerMille: 0,
+};
+
+const world = (draw: Partial<StreamsDraw> = {}, means: ClusterOdds["means"] = {}): ClusterOdds => ({
+  ...streamsWorld,
+  nodes: 1,
+  means,
+  streams: { ...restless, ...draw },
+});
+
+/** They come back to a transaction that is over, and to a group that has not missed them. */
+const sleepy: Partial<StreamsDraw> = { transactionMs: 300, freezeMs: 700, killMs: 0, moveMs: 0 };
+
+type Commits = ExactlyOnceProducer["commit"];
+type Request = { readonly isolationLevel: number };
+
+export const streamsBugs: readonly ClusterBug[] = [
+  {
+    name: "aborted-state-kept",
+    seed: 6,
+    what: "what a task has put into its stores stays there when its transaction is aborted",
+    provoke: world(sleepy),
+    plant: () => replaceMethod(TaskState.prototype, "discard", () => () => {}),
+  },
+  {
+    name: "state-before-its-transaction",
+    seed: 1,
+    what: "local state is committed before anybody knows whether the transaction is",
+    provoke: world(sleepy),
+    plant: () =>
+      replaceMethod(
+        ExactlyOnceProducer.prototype,
+        "commit",
+        (kept: Commits) =>
+          function early(this: ExactlyOnceProducer, commit: Commit, done: Done): void {
+            commit.committed();
+            kept.call(this, { ...commit, committed: () => {} }, done);
+          },
+      ),
+  },
+  {
+    name: "stores-not-restored",
+    seed: 1,
+    what: "a task begins with the state that its machine has, however old that is",
+    provoke: world(),
+    plant: () =>
+      replaceMethod(
+        StateUpdater.prototype,
+        "restore",
+        () =>
+          function asItIs(...[, done]: Parameters<StateUpdater["restore"]>): void {
+            done();
+          },
+      ),
+  },
+  {
+    name: "offsets-of-nobody",
+    seed: 1,
+    what: "offsets are committed without the member's generation, so that one who has lost its tasks can",
+    provoke: world({ freezeMs: 1_500, killMs: 0, transactionMs: 10_000 }),
+    plant: () =>
+      replaceMethod(
+        GroupConsumer.prototype,
+        "forTransaction",
+        (kept: GroupConsumer["forTransaction"]) =>
+          function nobody(this: GroupConsumer, ...words: Parameters<typeof kept>) {
+            const identity = () => ({ memberId: "", generationId: -1, groupInstanceId: null });
+            return { ...kept.apply(this, words), identity };
+          },
+      ),
+  },
+  {
+    name: "writes-for-others",
+    seed: 4,
+    what: "at least once, a process that stood still writes what it had to write, whoever has its tasks by then",
+    provoke: world({ ...sleepy, isExactlyOnce: false, isCached: true }),
+    plant: () => replaceMethod(GroupSession.prototype, "isValid", () => () => true),
+  },
+  {
+    name: "reads-on-after-an-abort",
+    seed: 4,
+    what: "the records of an aborted transaction are not read again",
+    provoke: world(sleepy),
+    plant: () => replaceMethod(ActiveTask.prototype, "startOffsetOf", () => () => undefined),
+  },
+  {
+    name: "cache-not-emptied",
+    seed: 1,
+    what: "results that wait for a commit do not leave with it",
+    provoke: world({ isCached: true }),
+    plant: () => replaceMethod(Task.prototype, "flush", () => () => {}),
+  },
+  {
+    name: "one-offset-too-many",
+    seed: 1,
+    what: "the record after the last one that was processed counts as read",
+    provoke: world(),
+    plant: () =>
+      replaceMethod(
+        ActiveTask.prototype,
+        "offsets",
+        (kept: ActiveTask["offsets"]) =>
+          function ahead(this: ActiveTask): ReturnType<typeof kept> {
+            return kept.call(this).map((each) => ({ ...each, offset: each.offset + 1 }));
+          },
+      ),
+  },
+  {
+    name: "offsets-beside-the-transaction",
+    seed: 2,
+    what: "how far a task has read is committed by itself, before its results are",
+    provoke: world(sleepy),
+    plant: () =>
+      replaceMethod(
+        ExactlyOnceProducer.prototype,
+        "commit",
+        (kept: Commits) =>
+          function beside(this: ExactlyOnceProducer, commit: Commit, done: Done): void {
+            const { consumer, offsets } = commit;
+            consumer.commit(offsets, { persistent: true }, () => {
+              kept.call(this, { ...commit, offsets: [] }, done);
+            });
+          },
+      ),
+  },
+  {
+    name: "aborted-records-read",
+    seed: 1,
+    what: "records of transactions that are open, or were aborted, are read like others",
+    provoke: world(sleepy),
+    plant: () =>
+      replaceMethod(
+        Fetcher.prototype,
+        "requestOf",
+        (kept: (...words: readonly unknown[]) => Request) =>
+          function anything(this: Fetcher, ...words: readonly unknown[]): Request {
+            return { ...kept.apply(this, [...words]), isolationLevel: 0 };
+          },
+      ),
+  },
+];

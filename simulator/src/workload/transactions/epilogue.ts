@@ -1,0 +1,125 @@
+// What is asked of transactions once nothing is broken any more: each comes to an end within a bound, whoever began it;
+// nothing is torn; and when the nodes start again, what they tell of transactions is the same.
+
+import { ErrorCode } from "../../../../protocol/src/kafka/error-codes.ts";
+import {
+  DescribeTransactionsRequest,
+  DescribeTransactionsResponse,
+} from "../../../../protocol/src/kafka/messages/65-describe-transactions.ts";
+import type { Infer } from "../../../../protocol/src/kafka/schema.ts";
+import type { Verdict } from "../../core/verdict.ts";
+import { findCoordinator } from "./apis.ts";
+import type { TransactionWork } from "./workload.ts";
+import type { TransactionalClient } from "./client.ts";
+import type { Watching } from "./watcher.ts";
+
+/** Beside its own timeout, until the last of its markers is written. */
+const ENDED_WITHIN_MS = 10_000;
+const READ_WITHIN_MS = 20_000;
+const COPIED_WITHIN_MS = 60_000;
+const TOLD_WITHIN_MS = 30_000;
+const AT_REST_WITHIN_MS = 30_000;
+
+/** What the world lends. */
+export type TransactionStage = {
+  readonly verdict: Verdict;
+  newClient(): TransactionalClient;
+  /** `instead`: how things are when it has not. */
+  mustHappen(
+    what: string,
+    condition: () => boolean,
+    withinMs: number,
+    instead?: () => string,
+  ): void;
+  /** All nodes at once. */
+  restart(): void;
+};
+
+export function transactionEpilogue(work: TransactionWork, stage: TransactionStage): void {
+  const { verdict } = stage;
+  const reader = readToTheEnd(stage, work);
+  const isCopied = (): boolean => reader.isWhole && work.isCopied(reader);
+  stage.mustHappen("all that was committed is copied", isCopied, COPIED_WITHIN_MS, () => {
+    return `${work.copied}; ${reader.delay}`;
+  });
+  // A change that is durable and not yet answered is told by nobody before a restart, and by all after it.
+  work.end();
+  const isAtRest = (): boolean => work.isAtRest;
+  stage.mustHappen("every copier comes to rest", isAtRest, AT_REST_WITHIN_MS);
+  // The last copies may have been committed since the reader looked.
+  const last = readToTheEnd(stage, work);
+  if (verdict.violation !== undefined) return;
+  work.check(verdict, last);
+  const before = portraitsOf(stage, work);
+  stage.restart();
+  const after = portraitsOf(stage, work);
+  for (const [transactionalId, portrait] of before) {
+    const [was, is] = [JSON.stringify(portrait), JSON.stringify(after.get(transactionalId))];
+    verdict.hold(was === is, "what a coordinator replays is what it had", () => {
+      return `${was}\n  is now ${is}`;
+    });
+  }
+}
+
+function readToTheEnd(stage: TransactionStage, work: TransactionWork): Watching {
+  const reader = work.newReader(stage.newClient());
+  const withinMs = work.draw.timeoutMs + ENDED_WITHIN_MS + READ_WITHIN_MS;
+  const isWhole = (): boolean => reader.isWhole;
+  stage.mustHappen("no transaction stays open", isWhole, withinMs, () => reader.delay);
+  return reader;
+}
+
+function portraitsOf(
+  stage: TransactionStage,
+  { transactionalIds, draw }: TransactionWork,
+): ReadonlyMap<string, Portrait> {
+  const portraits = new TransactionPortraits(stage.newClient(), transactionalIds);
+  const areTaken = (): boolean => portraits.taken === transactionalIds.length;
+  const withinMs = draw.timeoutMs + TOLD_WITHIN_MS;
+  stage.mustHappen("coordinators have ended all transactions", areTaken, withinMs, () => {
+    return JSON.stringify([...portraits.latest.values()]);
+  });
+  return portraits.latest;
+}
+
+// All that the nodes tell of their transactions. Two of these, from before and after a restart, must be the same: what
+// is replayed is what was alive.
+
+const describeApi = {
+  request: DescribeTransactionsRequest,
+  response: DescribeTransactionsResponse,
+};
+const AGAIN_MS = 100;
+const underWay = /^(Ongoing|Prepare)/;
+
+type Portrait = Infer<typeof DescribeTransactionsResponse>["transactionStates"][number];
+
+/** Of each transactional id, asked until it is told and nothing is under way. */
+class TransactionPortraits {
+  readonly latest = new Map<string, Portrait>();
+  taken = 0;
+  private readonly client: TransactionalClient;
+
+  constructor(client: TransactionalClient, transactionalIds: readonly string[]) {
+    this.client = client;
+    for (const transactionalId of transactionalIds) this.take(transactionalId);
+  }
+
+  private take(transactionalId: string): void {
+    const { cluster } = this.client;
+    const again = (): void => this.client.after(AGAIN_MS, () => this.take(transactionalId));
+    findCoordinator(cluster, transactionalId, (found) => {
+      if (!found.ok) return again();
+      const body = { transactionalIds: [transactionalId] };
+      cluster.callBroker(found.value, describeApi, body, (outcome) => {
+        const state = outcome.ok ? outcome.value.transactionStates[0] : undefined;
+        if (state !== undefined) this.latest.set(transactionalId, state);
+        const isTold =
+          state?.errorCode === ErrorCode.NONE ||
+          state?.errorCode === ErrorCode.TRANSACTIONAL_ID_NOT_FOUND;
+        if (isTold && !underWay.test(state.transactionState)) this.taken += 1;
+        else again();
+      });
+    });
+  }
+}

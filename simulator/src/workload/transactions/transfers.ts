@@ -1,0 +1,177 @@
+// Who moves money: each transaction takes some from one partition and puts it into others. Some are aborted, some left
+// open for the coordinator to end; and now and then another process takes this one's place while it goes on.
+
+import type { Ledger, Transaction } from "./ledger.ts";
+import { LateRequests } from "./late-requests.ts";
+import type { TransactionDraw } from "./config.ts";
+import { MONEY_TOPIC } from "./topics.ts";
+import type { TransactionalClient } from "./client.ts";
+import type { Told } from "./producer.ts";
+import { TransactionalProducer } from "./producer.ts";
+
+const RESTART_MS = 100;
+const AMOUNT_MAX = 100;
+
+export class Transferring {
+  /** It begins nothing new. */
+  quiet = false;
+  readonly late: LateRequests;
+  readonly client: TransactionalClient;
+  readonly draw: TransactionDraw;
+  readonly ledger: Ledger;
+  readonly transactionalId: string;
+  private readonly processes: Process[] = [];
+  private readonly working = new Set<Process>();
+
+  constructor(
+    client: TransactionalClient,
+    ledger: Ledger,
+    draw: TransactionDraw,
+    transactionalId: string,
+  ) {
+    this.client = client;
+    this.ledger = ledger;
+    this.draw = draw;
+    this.transactionalId = transactionalId;
+    this.late = new LateRequests(client.prng.stream("late"), draw.latePerMille);
+    client.cluster.refresh([MONEY_TOPIC], () => this.replace());
+    if (draw.zombieMs > 0) this.sometimes(draw.zombieMs, () => this.replace());
+  }
+
+  /** Processes that wait for an answer. */
+  get underWay(): number {
+    return this.working.size;
+  }
+
+  private sometimes(meanMs: number, run: () => void): void {
+    this.client.after(meanMs * (0.1 + 1.8 * this.client.prng.float()), () => {
+      if (this.quiet) return;
+      run();
+      this.sometimes(meanMs, run);
+    });
+  }
+
+  /** The one before does not know. */
+  private replace(): void {
+    const process = new Process(this);
+    this.processes.push(process);
+    process.begin("anew");
+  }
+
+  isNewest(process: Process): boolean {
+    return this.processes.at(-1) === process;
+  }
+
+  /** One has a new epoch: whoever had one before it asked is out. */
+  took(taker: Process, askedAtMs: number): void {
+    for (const each of this.processes) if (each !== taker) each.outAfter(askedAtMs);
+  }
+
+  works(process: Process, isWorking: boolean): void {
+    if (isWorking) this.working.add(process);
+    else this.working.delete(process);
+  }
+}
+
+class Process {
+  private readonly whole: Transferring;
+  private readonly producer: TransactionalProducer;
+  /** Since when it has had its epoch. */
+  private sinceMs = Infinity;
+  /** Since when another is known to have taken its place. */
+  private outAtMs = Infinity;
+
+  constructor(whole: Transferring) {
+    this.whole = whole;
+    const { draw, transactionalId, client, late } = whole;
+    const { timeoutMs, protocol, attemptsMax } = draw;
+    const settings = { transactionalId, timeoutMs, protocol, attemptsMax };
+    this.producer = new TransactionalProducer(client, settings, late);
+  }
+
+  begin(how: "anew" | "renewed"): void {
+    const { whole } = this;
+    if (whole.quiet) return;
+    const askedAtMs = whole.client.nowMs();
+    this.sinceMs = Infinity;
+    this.outAtMs = Infinity;
+    whole.works(this, true);
+    this.producer.begin(how, (isDone) => {
+      whole.works(this, false);
+      if (isDone) {
+        this.sinceMs = whole.client.nowMs();
+        whole.took(this, askedAtMs);
+        this.pause();
+      } else if (whole.isNewest(this)) whole.client.after(RESTART_MS, () => this.begin("anew"));
+    });
+  }
+
+  private pause(): void {
+    const { client, draw } = this.whole;
+    client.after(draw.pauseMs * 2 * client.prng.float(), () => this.transfer());
+  }
+
+  private transfer(): void {
+    const { whole, producer } = this;
+    const { client, draw, ledger, transactionalId } = whole;
+    if (whole.quiet) return;
+    const { prng } = client;
+    const transaction = ledger.begin(transactionalId);
+    const places = prng
+      .shuffle(Array.from({ length: draw.partitions }, (_, index) => index))
+      .slice(0, prng.between(1, draw.partitions));
+    let missing = places.length;
+    let areWritten = true;
+    whole.works(this, true);
+    const written = (told: Told): void => {
+      areWritten &&= told === "done";
+      missing -= 1;
+      if (missing === 0) this.decide(transaction, areWritten);
+    };
+    let left = 0;
+    places.forEach((index, at) => {
+      const amount = at === places.length - 1 ? -left : prng.between(-AMOUNT_MAX, AMOUNT_MAX);
+      left += amount;
+      const half = Math.trunc(amount / 2);
+      const texts = [half, amount - half].map((part) => {
+        return transaction.write(MONEY_TOPIC, index, part);
+      });
+      producer.write(MONEY_TOPIC, index, texts, written);
+    });
+  }
+
+  private decide(transaction: Transaction, areWritten: boolean): void {
+    const { client, draw } = this.whole;
+    const { prng } = client;
+    if (prng.below(1_000) < draw.abandonPerMille) return this.goOn(false);
+    const isCommit = areWritten && prng.below(1_000) >= draw.abortPerMille;
+    if (isCommit) transaction.commitAskedAtMs = client.nowMs();
+    this.producer.end(isCommit, (told) => {
+      if (told === "done") transaction.settle(isCommit ? "committed" : "aborted");
+      else if (told === "refused" && isCommit) transaction.settle("aborted");
+      this.checkFenced(transaction, isCommit && told === "done");
+      this.goOn(told === "done");
+    });
+  }
+
+  private goOn(isEnded: boolean): void {
+    const { whole, producer } = this;
+    whole.works(this, false);
+    // Whoever has not ended a transaction must not begin another in the same epoch.
+    if (isEnded && !producer.mustRenew) this.pause();
+    else if (whole.isNewest(this)) this.begin(isEnded ? "renewed" : "anew");
+  }
+
+  private checkFenced({ commitAskedAtMs, id }: Transaction, isCommitted: boolean): void {
+    const { client, transactionalId } = this.whole;
+    const isZombie = isCommitted && commitAskedAtMs > this.outAtMs;
+    client.verdict.hold(!isZombie, "a producer whose place was taken commits nothing", () => {
+      return `transaction ${id} of ${transactionalId}`;
+    });
+  }
+
+  outAfter(askedAtMs: number): void {
+    if (this.sinceMs >= askedAtMs) return;
+    this.outAtMs = Math.min(this.outAtMs, this.whole.client.nowMs());
+  }
+}

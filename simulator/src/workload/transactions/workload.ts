@@ -1,0 +1,157 @@
+// All who use transactions in a world, what they did, and what becomes of it once nothing is broken any more.
+
+import {
+  UpdateFeaturesRequest,
+  UpdateFeaturesResponse,
+} from "../../../../protocol/src/kafka/messages/57-update-features.ts";
+import { TRANSACTION_VERSION } from "../../../../src/metadata/features.ts";
+import {
+  checkAgreement,
+  checkCopies,
+  checkMoney,
+  checkTransactions,
+} from "../../checkers/transactions.ts";
+import type { Verdict } from "../../core/verdict.ts";
+import { Copying } from "./copier.ts";
+import { Ledger } from "./ledger.ts";
+import type { TransactionDraw } from "./config.ts";
+import { COPIES_TOPIC, MONEY_TOPIC, transactionPartitions } from "./topics.ts";
+import type { TransactionalClient } from "./client.ts";
+import { Transferring } from "./transfers.ts";
+import { Watching } from "./watcher.ts";
+
+const MAX_WAIT_MS = 300;
+
+type TransactionJob = (client: TransactionalClient) => {
+  quiet: boolean;
+  readonly underWay: number;
+};
+
+export class TransactionWork {
+  readonly ledger = new Ledger();
+  readonly draw: TransactionDraw;
+  readonly transactionalIds: string[] = [];
+  private readonly copiers = new Map<string, Copying>();
+  private readonly readers: Watching[] = [];
+
+  constructor(draw: TransactionDraw) {
+    this.draw = draw;
+  }
+
+  /** Each may be begun again by another client when the one that had it is gone. */
+  jobs(): TransactionJob[] {
+    const { draw, ledger } = this;
+    const moving = Array.from({ length: draw.movers }, (_, at): TransactionJob => {
+      const transactionalId = this.newId(`mover-${at}`);
+      return (client) => new Transferring(client, ledger, draw, transactionalId);
+    });
+    const copying = Array.from({ length: draw.copiers }, (_, at): TransactionJob => {
+      const transactionalId = this.newId(`copier-${at}`);
+      const all = Array.from({ length: draw.partitions }, (_unused, index) => index);
+      const partitions = all.filter((index) => index % draw.copiers === at);
+      return (client) => {
+        const copier = new Copying(client, ledger, draw, { transactionalId, partitions });
+        this.copiers.set(transactionalId, copier);
+        return copier;
+      };
+    });
+    const reading: TransactionJob = (client) => {
+      this.newReader(client);
+      return { quiet: false, underWay: 0 };
+    };
+    const changing: TransactionJob = (client) => new ChangingVersion(client, draw.versionMs);
+    return [...moving, ...copying, reading, ...(draw.versionMs > 0 ? [changing] : [])];
+  }
+
+  newReader(client: TransactionalClient): Watching {
+    const reader = new Watching(client, this.ledger, transactionPartitions(this.draw), MAX_WAIT_MS);
+    this.readers.push(reader);
+    return reader;
+  }
+
+  private newId(transactionalId: string): string {
+    this.transactionalIds.push(transactionalId);
+    return transactionalId;
+  }
+
+  /** How far each has come. */
+  get copied(): string {
+    return [...this.copiers.values()]
+      .map(({ positions, settings }) => `${settings.transactionalId} ${[...positions].join(" ")}`)
+      .join(", ");
+  }
+
+  /** Whether all that this reader was shown has been copied. */
+  isCopied({ shown }: Watching): boolean {
+    const ends = shown.filter(({ topic }) => topic === MONEY_TOPIC);
+    const copied = new Map([...this.copiers.values()].flatMap(({ positions }) => [...positions]));
+    return this.copiers.size === 0 || ends.every(({ to, index }) => copied.get(index) === to);
+  }
+
+  /** Nobody begins a transaction any more. */
+  end(): void {
+    for (const copier of this.copiers.values()) copier.isOver = true;
+  }
+
+  /** Nobody waits for a coordinator. */
+  get isAtRest(): boolean {
+    return [...this.copiers.values()].every(({ underWay }) => underWay === 0);
+  }
+
+  /** `last`: a reader that has read everything there is. */
+  check(verdict: Verdict, { shown }: Watching): void {
+    checkTransactions(verdict, this.ledger.transactions, shown);
+    checkMoney(verdict, MONEY_TOPIC, shown);
+    if (this.copiers.size > 0) {
+      checkMoney(verdict, COPIES_TOPIC, shown);
+      checkCopies(verdict, { from: MONEY_TOPIC, to: COPIES_TOPIC }, shown);
+    }
+    for (const reader of this.readers) {
+      for (const each of reader.shown) checkAgreement(verdict, each, shown);
+    }
+  }
+
+  /** What was done, in a few words. */
+  get summary(): string {
+    const fates = (["committed", "aborted", "open", "unknown"] as const).map((fate) => {
+      return `${this.ledger.count(fate)} ${fate}`;
+    });
+    return fates.join(", ");
+  }
+}
+
+// Who raises and lowers `transaction.version` while others use transactions.
+
+const api = { request: UpdateFeaturesRequest, response: UpdateFeaturesResponse };
+const UPGRADE = 1;
+const SAFE_DOWNGRADE = 2;
+
+class ChangingVersion {
+  quiet = false;
+  /** Nobody waits for its answers. */
+  readonly underWay = 0;
+  private readonly client: TransactionalClient;
+  private readonly meanMs: number;
+
+  constructor(client: TransactionalClient, meanMs: number) {
+    this.client = client;
+    this.meanMs = meanMs;
+    this.later();
+  }
+
+  private later(): void {
+    const { prng } = this.client;
+    this.client.after(this.meanMs * (0.1 + 1.8 * prng.float()), () => {
+      if (!this.quiet) this.change(prng.pick([0, 1, 2]));
+    });
+  }
+
+  /** What is a rise and what is not only the controller knows: the wrong one of the two is refused. */
+  private change(maxVersionLevel: number): void {
+    const ask = (upgradeType: number, done: () => void): void => {
+      const featureUpdates = [{ feature: TRANSACTION_VERSION, maxVersionLevel, upgradeType }];
+      this.client.cluster.callAny(api, { featureUpdates }, done);
+    };
+    ask(UPGRADE, () => ask(SAFE_DOWNGRADE, () => this.later()));
+  }
+}

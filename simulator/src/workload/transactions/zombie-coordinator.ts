@@ -1,0 +1,58 @@
+// A coordinator that has stood still while another took its place, and goes on to end transactions that are not its own
+// any more. Its markers are sent as a coordinator of Kafka sends them; no partition may take one.
+
+import type { Prng } from "../../../../src/base/prng.ts";
+import { ErrorCode } from "../../../../protocol/src/kafka/error-codes.ts";
+import {
+  WriteTxnMarkersRequest,
+  WriteTxnMarkersResponse,
+} from "../../../../protocol/src/kafka/messages/27-write-txn-markers.ts";
+import {
+  DescribeProducersRequest,
+  DescribeProducersResponse,
+} from "../../../../protocol/src/kafka/messages/61-describe-producers.ts";
+import type { TransactionalClient } from "./client.ts";
+
+const writeMarkers = { request: WriteTxnMarkersRequest, response: WriteTxnMarkersResponse };
+const describe = { request: DescribeProducersRequest, response: DescribeProducersResponse };
+
+type Place = { readonly leaderId: number; readonly topic: string; readonly index: number };
+
+export class OldCoordinator {
+  private readonly client: TransactionalClient;
+  private readonly prng: Prng;
+  private readonly perMille: number;
+
+  constructor(client: TransactionalClient, perMille: number) {
+    this.client = client;
+    this.prng = client.prng.stream("old coordinator");
+    this.perMille = perMille;
+  }
+
+  /** `producerId` has a transaction open there. */
+  sometimesEnd(producerId: number, { leaderId, topic, index }: Place): void {
+    if (this.prng.below(1_000) >= this.perMille) return;
+    const { cluster } = this.client;
+    const topics = [{ name: topic, partitionIndexes: [index] }];
+    cluster.callBroker(leaderId, describe, { topics }, (outcome) => {
+      const found = outcome.ok ? outcome.value.topics[0]?.partitions[0]?.activeProducers : [];
+      const producer = found?.find((each) => each.producerId === producerId);
+      // While it is open, the marker of the one before it is known to all in sync: whoever leads next knows that epoch.
+      const isOpen = producer !== undefined && producer.currentTxnStartOffset >= 0;
+      // The first coordinator there was has none before it, and an unknown one may be the first.
+      if (!isOpen || producer.coordinatorEpoch < 1) return;
+      const { producerEpoch } = producer;
+      const coordinatorEpoch = producer.coordinatorEpoch - 1;
+      const transactionResult = this.prng.chance(0.5);
+      const marker = { producerId, producerEpoch, coordinatorEpoch, transactionResult, topics };
+      cluster.callBroker(leaderId, writeMarkers, { markers: [marker] }, (answer) => {
+        const written = answer.ok ? answer.value.markers[0]?.topics[0]?.partitions[0] : undefined;
+        this.client.verdict.hold(
+          written?.errorCode !== ErrorCode.NONE,
+          "a coordinator whose place was taken ends nothing",
+          () => `producer ${producerId} in ${topic}-${index}, epoch ${coordinatorEpoch}`,
+        );
+      });
+    });
+  }
+}

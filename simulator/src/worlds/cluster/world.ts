@@ -1,0 +1,425 @@
+// A world of several nodes: they elect a controller, register and serve clients, while a plan
+// (cluster-plan.ts) makes nodes and what is between them fail. Clients create and delete topics and write
+// records at whichever node they like. Then a core of the nodes is healed and has to be of use; then all
+// are, and within a bounded time all nodes are up, tell the same, and take changes. What was answered must
+// have happened in some order (checkers/topic-register.ts), and every acknowledged record be there.
+
+import type { Prng } from "../../../../src/base/prng.ts";
+import { majorityOf } from "../../../../src/actors/raft-node/core/voters.ts";
+import { votersOf } from "../../../../src/actors/raft-node/core/state.ts";
+import { EqualImages } from "../../checkers/equal-images.ts";
+import { RaftWatch } from "../../checkers/raft-watch.ts";
+import { ReplicaWatch } from "../../checkers/replica-watch.ts";
+import { UncleanElections } from "../../checkers/unclean-elections.ts";
+import { SimWall } from "../../twins/clock.ts";
+import type { Agreement } from "../../checkers/convergence.ts";
+import { mustAgree, recordsAreThere } from "../../checkers/convergence.ts";
+import { ClusterFaults } from "../../faults/cluster.ts";
+import { mustBeOfUse, stayBad } from "../../checkers/liveness.ts";
+import type { ClusterConfig, ClusterPlan, Replication } from "./plan.ts";
+import { settingsOf } from "./settings.ts";
+import { ClusterTransactions } from "../../workload/transactions/in-cluster.ts";
+import type { ClusterStage } from "../../workload/transactions/in-cluster.ts";
+import { calmDisk, SimDisk } from "../../twins/disk.ts";
+import { calmNetwork, SimNetwork } from "../../twins/network.ts";
+import { SimPeerNetwork } from "../../twins/peers.ts";
+import type { PlantedBug } from "../../bugs/single-node.ts";
+import { Scheduler } from "../../core/scheduler.ts";
+import { amongNodes } from "./security.ts";
+import { SimNode } from "../sim-node.ts";
+import { SimMachine } from "../../twins/sockets.ts";
+import { ClusterStreams } from "../../workload/streams/word-count.ts";
+import { Verdict } from "../../core/verdict.ts";
+import type { AckedRecord } from "../../workload/cluster-clients.ts";
+import { ClusterWitness } from "../../workload/cluster-witness.ts";
+import { ClusterClients, nameOf, RECORDS_TOPIC } from "../../workload/cluster-clients.ts";
+import { HighWatermarkReader } from "../../workload/high-watermark-reader.ts";
+
+const WALL_START_MS = 1_800_000_000_000;
+const START_WITHIN_MS = 60_000;
+const OF_USE_WITHIN_MS = 60_000;
+const SETTLE_MS = 2_000;
+const RESTART_WITHIN_MS = 5_000;
+const CLOSED_UNTIL_RESTART = [
+  "cannot open the log of a partition",
+  "partition rejects writes until the node restarts",
+];
+
+export class ClusterWorld {
+  readonly scheduler: Scheduler;
+  readonly verdict: Verdict;
+  readonly nodes: SimNode[] = [];
+  readonly clients: ClusterClients;
+  readonly faults: ClusterFaults;
+  readonly watch: RaftWatch;
+  readonly images: EqualImages;
+  readonly elections: UncleanElections;
+  private replicas: ReplicaWatch | undefined;
+  private readonly guests: { quiet(): void; mustComeToAnEnd(): void }[] = [];
+  private readonly plan: ClusterPlan;
+  private readonly config: ClusterConfig;
+  private readonly bug: PlantedBug | undefined;
+  private readonly network: SimNetwork;
+  private readonly machines = new Map<string, SimMachine>();
+  private readonly prng: Prng;
+  /** Nodes that came back without their disk. */
+  private readonly wiped = new Set<SimNode>();
+  /** Nodes that have told of a partition which stays closed until they start anew. */
+  private readonly lacking = new Set<SimNode>();
+  /** The same, for good. */
+  private readonly hadFaults = new Set<SimNode>();
+  /** The node whose disk was lost or failed last. */
+  private harmed: SimNode | undefined;
+  private isCalm = false;
+
+  constructor(plan: ClusterPlan, bug?: PlantedBug) {
+    const { config } = plan;
+    this.plan = plan;
+    this.config = config;
+    this.bug = bug;
+    const scheduler = new Scheduler(config.seed);
+    this.scheduler = scheduler;
+    this.prng = scheduler.stream("cluster");
+    this.verdict = new Verdict(() => scheduler.nowMs());
+    const { latencyMs, stragglersPerMille } = config;
+    this.network = new SimNetwork(scheduler, { ...calmNetwork, latencyMs, stragglersPerMille });
+    const peers = new SimPeerNetwork(this.network, config.bulkHighWaterBytes);
+    const wall = new SimWall(WALL_START_MS);
+    this.clients = new ClusterClients(
+      scheduler,
+      this.network,
+      this.machines,
+      wall,
+      config.isSecured,
+    );
+    for (let nodeId = 1; nodeId <= config.nodes; nodeId++) this.addNode(nodeId, peers);
+    this.watch = new RaftWatch(this.verdict, (nodeId) => this.nodes[nodeId - 1]!.disk);
+    this.images = new EqualImages(this.verdict);
+    this.elections = new UncleanElections(RECORDS_TOPIC, () => scheduler.nowMs());
+    const { network, nodes } = this;
+    this.faults = new ClusterFaults(
+      {
+        scheduler,
+        network,
+        peers,
+        nodes,
+        directories: config.directories ?? 1,
+        suspect: (node) => void this.hadFaults.add(node),
+        mayLoseDisk: (node) => this.mayLoseDisk(node),
+        mayFailDisk: (node) => this.mayFailDisk(node),
+        newDisk: (node) => this.newDisk(`${node.name} ${scheduler.eventsHandled}`),
+      },
+      this.diskOptions,
+    );
+  }
+
+  private get diskOptions(): typeof calmDisk {
+    return { ...calmDisk, syncLatencyMs: this.config.syncMs };
+  }
+
+  private newDisk(name: string): SimDisk {
+    return new SimDisk(this.scheduler.stream(`disk ${name}`), this.diskOptions);
+  }
+
+  private addNode(nodeId: number, peers: SimPeerNetwork): void {
+    const { scheduler, machines, config } = this;
+    const name = nameOf(nodeId);
+    const machine = new SimMachine(this.network, name);
+    machines.set(name, machine);
+    const wall = new SimWall(WALL_START_MS, config.ticking[nodeId - 1]);
+    const disk = this.newDisk(name);
+    const node = new SimNode(
+      { scheduler, machine, machines, peers, disk, wall },
+      {
+        config: settingsOf(nodeId, config),
+        workers: config.workers,
+        hasAside: config.hasAside === true,
+        certificates: config.isSecured === true ? amongNodes(nodeId) : undefined,
+        timerLatenessMs: 1,
+        bug: this.bug,
+      },
+      {
+        failed: (reason) => {
+          const bug = reason.startsWith("a bug in worker");
+          // A disk that failed just before may be told of only now.
+          const isCalm = this.isCalm && this.faults.isSpared(name) && !reason.includes("simulated");
+          this.verdict.hold(!bug && !isCalm, "a node stays up", () => `${name}: ${reason}`);
+        },
+        logged: (level, event, { fault }) => {
+          const escaped = level === "error" && event === "unexpected exception in an actor";
+          this.verdict.hold(!escaped, "no exception leaves an actor", () => `${name}: ${event}`);
+          if (!CLOSED_UNTIL_RESTART.some((each) => event.startsWith(each))) return;
+          this.verdict.hold(fault !== "ENOSPC", "a replica outlasts a full disk", () => name);
+          this.lacking.add(node);
+          this.hadFaults.add(node);
+        },
+        workerStarts: () => void this.lacking.delete(node),
+      },
+    );
+    this.network.freezers.set(name, node.freezer);
+    this.nodes.push(node);
+  }
+
+  /**
+   * One disk at a time. While a voter is known by its number alone, no node can notice that its disk is gone
+   * (KIP-853). Without replicas only one disk is lost: the checks at the end go by that.
+   */
+  private mayLoseDisk(node: SimNode): boolean {
+    const { pinned } = this.watch;
+    if (pinned === undefined || votersOf(pinned).length < 3) return false;
+    // Another node's directory must not be emptied along with its own: the node would begin to use it.
+    if (node.config.logDirectories.length > (this.config.directories ?? 1)) return false;
+    if (this.wiped.size > 0 && this.config.directories === undefined) return false;
+    const isFirst = this.wiped.size === 0 && (this.harmed ?? node) === node;
+    if (!isFirst && !this.hasRecovered()) return false;
+    this.wiped.add(node);
+    this.harmed = node;
+    return true;
+  }
+
+  /** A failed disk counts as lost until it is back, and records survive fewer than min.insync.replicas lost disks. */
+  private mayFailDisk(node: SimNode): boolean {
+    if ((this.harmed ?? node) !== node && !this.hasRecovered()) return false;
+    this.harmed = node;
+    return true;
+  }
+
+  /** Every node votes again, with all metadata on its disk, and every replica is in sync. */
+  private hasRecovered(): boolean {
+    const { nodes, watch, replicas } = this;
+    const isWell = nodes.every(({ state, lacksDirectory, disk }, at) => {
+      const hasDisks = !lacksDirectory && disk.failsBelow === null && disk.readOnlyBelow === null;
+      return state === "up" && hasDisks && watch.votesAgain(at + 1);
+    });
+    return isWell && replicas?.isWhole === true;
+  }
+
+  /** Runs the whole story, or as much of it as holds. */
+  run(): void {
+    const ends = [this.watch.begin(), this.images.begin(), this.elections.begin()];
+    const { replication } = this.config;
+    if (replication !== undefined) {
+      this.replicas = this.replicaWatch(replication);
+      ends.push(this.replicas.begin());
+    }
+    try {
+      this.tell();
+      for (const guest of this.guests) guest.mustComeToAnEnd();
+    } finally {
+      for (const end of ends.toReversed()) end();
+    }
+  }
+
+  private replicaWatch({ minInSync, flushPolicy }: Replication): ReplicaWatch {
+    const replicas = new ReplicaWatch(this.verdict, {
+      topic: RECORDS_TOPIC,
+      minInSync,
+      isSynced: flushPolicy === "group",
+      disksOf: (nodeId) => this.nodes[nodeId - 1]!.disks,
+      mayLackRecords: (nodeId) => {
+        const node = this.nodes[nodeId - 1]!;
+        return node.uncleanEndsMs.length > 0 || this.hadFaults.has(node);
+      },
+      nodeCount: this.nodes.length,
+      nowMs: () => this.scheduler.nowMs(),
+    });
+    this.clients.onAcked = ({ partition, offset }) => replicas.acknowledged(partition, offset);
+    return replicas;
+  }
+
+  private tell(): void {
+    for (const node of this.nodes) node.start();
+    this.mustHappen("all nodes start", () => this.allUp(this.nodes), START_WITHIN_MS);
+    const hasRecords = this.plan.operations.some(({ kind }) => kind === "produce");
+    if (hasRecords) this.makeRecordsTopic();
+    if (this.verdict.violation !== undefined) return;
+    this.clients.begin(this.plan);
+    const isWitnessed = hasRecords && this.config.hasWitness === true;
+    const witness = isWitnessed ? this.newWitness() : undefined;
+    witness?.begin();
+    const reader = isWitnessed ? this.newReader() : undefined;
+    reader?.begin();
+    const { transactions, streams } = this.config;
+    if (transactions) this.guests.push(new ClusterTransactions(this.lent, transactions));
+    if (streams) this.guests.push(new ClusterStreams(this.lent, streams));
+    this.faults.begin(this.plan);
+    this.step(() => false, this.config.faultyMs);
+    this.isCalm = true;
+    this.coreIsOfUse();
+    this.faults.heal(this.nodes);
+    this.network.mendAll();
+    this.step(() => false, SETTLE_MS);
+    this.clients.end();
+    for (const guest of this.guests) guest.quiet();
+    witness?.end();
+    reader?.end();
+    this.mustBeUpAgain();
+    this.restartLacking();
+    this.mustBeUpAgain();
+    const agreement: Agreement = {
+      verdict: this.verdict,
+      clients: this.clients,
+      nodeCount: this.nodes.length,
+      nowMs: () => this.scheduler.nowMs(),
+      mustHappen: (what, condition, withinMs) => this.mustHappen(what, condition, withinMs),
+      pass: (spanMs) => void this.step(() => false, spanMs),
+    };
+    mustAgree(agreement);
+    // The offsets topic has min.insync.replicas=1: one lost disk may take commits with it.
+    if (witness !== undefined && this.wiped.size === 0) {
+      let isChecked = false;
+      witness.checkCommits(this.clients.newClient(1), () => (isChecked = true));
+      this.mustHappen("a coordinator tells of commits", () => isChecked, START_WITHIN_MS);
+    }
+    if (this.verdict.violation !== undefined || this.clients.acked.length === 0) return;
+    const ends = recordsAreThere(agreement, {
+      mustBeThere: (record, leaderId) => this.mustBeThere(record, leaderId),
+    });
+    const { replicas } = this;
+    if (replicas === undefined) return;
+    this.mustHappen("all replicas are in sync again", () => replicas.isWhole, START_WITHIN_MS);
+    if (this.verdict.violation !== undefined) return;
+    for (const [partition, end] of ends) replicas.mustBeEqual(partition, end);
+  }
+
+  /**
+   * Acknowledged by two replicas, a record survives the loss of one disk. What is not synced first may be gone
+   * when two of the machines have lost power, so that nobody in sync was left.
+   */
+  private mustBeThere({ partition, sentMs }: AckedRecord, leaderId: number): boolean {
+    const { replication } = this.config;
+    if (replication === undefined) return !this.wiped.has(this.nodes[leaderId - 1]!);
+    if (replication.flushPolicy === "group") return true;
+    const since = (times: readonly number[]): boolean => times.some((atMs) => atMs >= sentMs);
+    const lost = this.nodes.filter(({ writesLostMs }) => since(writesLostMs));
+    return lost.length < replication.minInSync || !since(this.elections.uncleanOf(partition));
+  }
+
+  private newWitness(): ClusterWitness {
+    return new ClusterWitness(this.clients.newClient(1), {
+      verdict: this.verdict,
+      nowMs: () => this.scheduler.nowMs(),
+      mayGoBack: (partition, sinceMs) =>
+        this.config.replication?.flushPolicy !== "group" &&
+        this.elections.uncleanOf(partition).some((atMs) => atMs >= sinceMs),
+    });
+  }
+
+  private get lent(): ClusterStage {
+    const { verdict, clients, nodes } = this;
+    return {
+      verdict,
+      nodeCount: nodes.length,
+      nowMs: () => this.scheduler.nowMs(),
+      newClient: (nodeId, freezer) => clients.newClient(nodeId, freezer),
+      pass: (spanMs) => void this.step(() => false, spanMs),
+      mustHappen: (...words) => this.mustHappen(...words),
+      restart: () => {
+        for (const node of nodes) node.kill();
+        this.mustBeUpAgain();
+      },
+    };
+  }
+
+  private newReader(): HighWatermarkReader | undefined {
+    const { verdict, nodes, replicas: watch } = this;
+    if (watch === undefined) return undefined;
+    const nowMs = (): number => this.scheduler.nowMs();
+    return new HighWatermarkReader(this.clients.newClient(1), { verdict, nowMs, nodes, watch });
+  }
+
+  private mustBeUpAgain(): void {
+    this.mustHappen("all nodes are up again", () => this.allUp(this.nodes), START_WITHIN_MS);
+  }
+
+  /**
+   * A log whose device fails while it opens is refused, with a line, until the node starts again: as
+   * with Kafka's offline directories nobody tries a sync a second time. The line is heeded.
+   */
+  private restartLacking(): void {
+    for (const node of this.lacking) node.stop(RESTART_WITHIN_MS, () => node.restartSoon());
+  }
+
+  private makeRecordsTopic(): void {
+    const { admin, life } = this.clients.newClient(1);
+    let isMade = false;
+    const partitions = this.nodes.length;
+    const { replicas: replicationFactor = 1, minInSync = 1 } = this.config.replication ?? {};
+    const configs = { "min.insync.replicas": String(minInSync) };
+    const topic = { name: RECORDS_TOPIC, partitions, replicationFactor, configs };
+    admin.createTopics([topic], (outcome) => {
+      isMade = outcome.ok && outcome.value.topics[0]?.errorCode === 0;
+    });
+    this.mustHappen("a calm cluster makes a topic", () => isMade, START_WITHIN_MS);
+    life.end();
+  }
+
+  private coreIsOfUse(): void {
+    const { nodes, prng } = this;
+    const voters = this.watch.pinned === undefined ? undefined : votersOf(this.watch.pinned);
+    const voting = nodes.filter(
+      (node, at) => !this.wiped.has(node) || this.watch.votesAgain(at + 1),
+    );
+    const core = prng.shuffle([...voting]).slice(0, majorityOf(voters ?? settledVoters(nodes)));
+    const bad = nodes.filter((node) => !core.includes(node));
+    this.faults.heal(core);
+    // A leader outside of the core that one of it hears and another does not could go on for ever, as
+    // Raft has it: who is bad is so to all of the core alike.
+    this.network.mendAll();
+    const liveness = {
+      prng,
+      network: this.network,
+      core,
+      bad,
+      newClient: (nodeId: number) => this.clients.newClient(nodeId),
+      nodeIdOf: (node: SimNode) => nodes.indexOf(node) + 1,
+      mustHappen: (what: string, condition: () => boolean) => {
+        const why = (): boolean => this.allUp(core) && condition();
+        this.mustHappen(what, why, OF_USE_WITHIN_MS);
+      },
+    };
+    this.badness = stayBad(liveness).join();
+    mustBeOfUse(liveness);
+  }
+
+  /** How those outside of the core were kept bad. */
+  badness = "";
+
+  private allUp(nodes: readonly SimNode[]): boolean {
+    for (const node of nodes) if (node.state === "down") node.restartSoon();
+    return nodes.every(({ state }) => state === "up");
+  }
+
+  private mustHappen(
+    what: string,
+    condition: () => boolean,
+    withinMs: number,
+    instead = (): string => this.portrait(),
+  ): void {
+    if (this.verdict.violation !== undefined) return;
+    const happened = this.step(condition, withinMs);
+    this.verdict.hold(happened, what, () => `not within ${withinMs} ms: ${instead()}`);
+  }
+
+  private step(condition: () => boolean, withinMs: number): boolean {
+    const stop = (): boolean => condition() || this.verdict.violation !== undefined;
+    const before = this.scheduler.nowMs();
+    if (!this.scheduler.runUntil(stop, withinMs)) this.scheduler.advanceTo(before + withinMs);
+    return condition();
+  }
+
+  private portrait(): string {
+    const nodes = this.nodes.map((node) => {
+      const { name, state, freezer } = node;
+      const about = [freezer.standsStill ? "paused" : "", this.wiped.has(node) ? "wiped" : ""];
+      return [name, state, ...about].filter((word) => word !== "").join(" ");
+    });
+    return `${nodes.join(", ")}; the others ${this.badness}`;
+  }
+}
+
+function settledVoters(
+  nodes: readonly SimNode[],
+): { nodeId: number; directoryId: null; endpoints: [] }[] {
+  return nodes.map((_, at) => ({ nodeId: at + 1, directoryId: null, endpoints: [] }));
+}
