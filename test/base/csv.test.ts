@@ -1,5 +1,3 @@
-// The CSV reader.
-
 import assert from "node:assert/strict";
 import { describe, it } from "node:test";
 import fc from "fast-check";
@@ -14,7 +12,7 @@ function rowsOf(text: string, separator = ","): (readonly string[])[] {
 }
 
 describe("CsvReader", () => {
-  it("returns every cell as it was before it was quoted", () => {
+  it("round-trips quoted cells", () => {
     const row = fc.array(fc.string({ unit: fc.constantFrom("a", '"', ",", "\n", " ") }), {
       minLength: 1,
       maxLength: 5,
@@ -29,12 +27,12 @@ describe("CsvReader", () => {
     );
   });
 
-  it("leaves out spaces around cells, but not inside quotes", () => {
+  it("trims spaces around cells, but not inside quotes", () => {
     assert.deepEqual(rowsOf(` a , "b " ,c d,`), [["a", "b ", "c d", ""]]);
     assert.deepEqual(rowsOf(`5" wide\t"x"`, "\t"), [['5" wide', "x"]]);
   });
 
-  it("rejects text behind a closing quote, and a quote that is never closed", () => {
+  it("rejects text after a closing quote, and an unclosed quote", () => {
     assert.throws(() => rowsOf(`"5" wide",b`), /"wide"" follows a cell in quotes/);
     const reader = new CsvReader(",");
     assert.equal(reader.read(`a,"b`), undefined);
@@ -44,7 +42,7 @@ describe("CsvReader", () => {
 });
 
 describe("separatorIn", () => {
-  it("counts outside quotes", () => {
+  it("ignores separators inside quotes", () => {
     const found = ["a,b", "a;b", "a\tb", "a|b", 'a;"b,c,d"', "a", '"a;b'].map(separatorIn);
     assert.deepEqual(found, [",", ";", "\t", "|", ";", undefined, undefined]);
   });

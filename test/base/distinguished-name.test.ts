@@ -1,4 +1,4 @@
-// Names of certificates beside what Java makes of them (test/security/java-names.tsv, written by Java 17).
+// Compares certificate names with Java 17's output in test/security/java-names.tsv.
 
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
@@ -9,7 +9,7 @@ import { distinguishedName } from "../../src/base/distinguished-name.ts";
 
 const table = readFileSync(join(import.meta.dirname, "../security/java-names.tsv"), "utf8");
 
-test("names are written as Java writes them", () => {
+test("formats names as Java does", () => {
   const rows = table.trimEnd().split("\n");
   assert.ok(rows.length > 10);
   for (const row of rows) {

@@ -1,5 +1,3 @@
-// Percentiles out of few buckets.
-
 import assert from "node:assert/strict";
 import { describe, it } from "node:test";
 import { Histogram, HISTOGRAM_CELLS, observe } from "../../src/base/histogram.ts";
@@ -13,7 +11,7 @@ function histogramOf(values: readonly number[]): Histogram {
 }
 
 describe("a histogram", () => {
-  it("tells percentiles of values over seven powers of ten", () => {
+  it("estimates percentiles across seven orders of magnitude", () => {
     const prng = new Prng(1);
     const values = Array.from({ length: 10_000 }, () => 32 * 10 ** (7 * prng.float()));
     const sorted = values.toSorted((a, b) => a - b);
@@ -30,18 +28,18 @@ describe("a histogram", () => {
     }
   });
 
-  it("knows how many values there were, and their sum", () => {
+  it("tracks the count and sum", () => {
     const { count, sum } = histogramOf([0, 1, 31, 32, 47, 48, 1e6]);
     assert.deepEqual({ count, sum }, { count: 7, sum: 1_000_159 });
   });
 
-  it("takes values of any size", () => {
+  it("accepts values of any size", () => {
     const histogram = histogramOf([2 ** 31, 2 ** 40, Number.MAX_SAFE_INTEGER]);
     assert.equal(histogram.count, 3);
     assert.ok(histogram.percentile(0.5) >= 2 ** 28);
   });
 
-  it("says 0 when nothing was counted", () => {
+  it("returns 0 for a percentile of no values", () => {
     assert.equal(histogramOf([]).percentile(0.99), 0);
   });
 });

@@ -6,7 +6,7 @@ import { LentBuffers } from "../../src/base/lent-buffers.ts";
 const newLent = (bytesMin?: number) => new LentBuffers(new BufferPool(1024 * 1024), bytesMin);
 
 describe("lent buffers", () => {
-  it("are lent again when each of their holders has given them back, and not before", () => {
+  it("are reused only after every holder has recycled them", () => {
     const lent = newLent();
     const { buffer } = lent.take(5_000);
     lent.retain(buffer);
@@ -18,7 +18,7 @@ describe("lent buffers", () => {
     assert.equal(lent.take(5_000).buffer, buffer);
   });
 
-  it("are nothing that anybody else made, nor what was given back before", () => {
+  it("ignore foreign buffers and repeated recycling", () => {
     const lent = newLent();
     const foreign = new ArrayBuffer(5_120);
     lent.retain(foreign);
@@ -31,7 +31,7 @@ describe("lent buffers", () => {
     assert.notEqual(lent.take(9_000).buffer, lent.take(9_000).buffer);
   });
 
-  it("belong to whom they have moved to", () => {
+  it("join the pool that they were transferred to", () => {
     const [here, there] = [newLent(), newLent()];
     const read = here.take(5_000);
     const moved = structuredClone(read, { transfer: [read.buffer] });
@@ -42,7 +42,7 @@ describe("lent buffers", () => {
     assert.equal(there.take(5_000).buffer, moved.buffer);
   });
 
-  it("hold copies, which are one's own", () => {
+  it("are used for copies, which have one holder", () => {
     const lent = newLent();
     const read = lent.take(5_000).fill(7);
     const copy = lent.copy(read);
@@ -51,7 +51,7 @@ describe("lent buffers", () => {
     assert.equal(lent.take(5_000).buffer, copy.buffer);
   });
 
-  it("are left alone below their least size", () => {
+  it("aren't pooled below the minimum size", () => {
     const lent = newLent(64 * 1024);
     const small = new Uint8Array(5_000).fill(7);
     assert.deepEqual(lent.copy(small), small);

@@ -1,4 +1,4 @@
-// The linked list against a set, which keeps the same order.
+// Checks the linked list against a Set, which also keeps insertion order.
 
 import assert from "node:assert/strict";
 import { test } from "node:test";
@@ -19,7 +19,7 @@ class Item implements Linked<Item> {
 
 const idsOf = (items: Iterable<Item>): number[] => Array.from(items, ({ id }) => id);
 
-test("is a set in the order of arrival", () => {
+test("behaves like a Set", () => {
   const step = fc.record({ id: fc.nat(7), isAdded: fc.boolean() });
   fc.assert(
     fc.property(fc.array(step, { maxLength: 100 }), (steps) => {
@@ -42,7 +42,7 @@ test("is a set in the order of arrival", () => {
   );
 });
 
-test("who is looked at may leave, and lets go of its neighbours", () => {
+test("allows removal during iteration, and clears the removed item's links", () => {
   const list = new LinkedList<Item>();
   const items = [0, 1, 2].map((id) => new Item(id));
   for (const item of items) list.add(item);

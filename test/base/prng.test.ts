@@ -1,4 +1,4 @@
-// The seeded generator: the same seed gives the same run, streams do not disturb each other.
+// The seeded generator is reproducible, and its streams are independent.
 
 import assert from "node:assert/strict";
 import { test } from "node:test";
@@ -6,21 +6,21 @@ import { Prng } from "../../src/base/prng.ts";
 
 const draw = (prng: Prng, count: number) => Array.from({ length: count }, () => prng.uint32());
 
-test("the same seed and name give the same numbers, today and next year", () => {
+test("gives the same numbers for the same seed and name in every release", () => {
   assert.deepEqual(draw(new Prng(7, "disk"), 50), draw(new Prng(7, "disk"), 50));
-  // Kept seeds must keep their meaning: these numbers may never change.
+  // Saved seeds depend on these numbers, so they must never change.
   assert.deepEqual(draw(new Prng(1), 4), [3709137084, 2538713937, 1993257824, 2028973846]);
   assert.deepEqual(draw(new Prng(2 ** 40 + 5, "net"), 2), [2960907637, 1931982822]);
 });
 
-test("another seed, another name or another upper half give other numbers", () => {
+test("gives different numbers for a different seed, name or high word", () => {
   const first = draw(new Prng(7, "disk"), 8);
   for (const other of [new Prng(8, "disk"), new Prng(7, "disc"), new Prng(7 + 2 ** 32, "disk")]) {
     assert.notDeepEqual(draw(other, 8), first);
   }
 });
 
-test("a stream does not depend on what was drawn before it was made", () => {
+test("derives streams independently of earlier draws", () => {
   const root = new Prng(3);
   const before = draw(root.stream("net"), 5);
   draw(root, 100);
@@ -28,7 +28,7 @@ test("a stream does not depend on what was drawn before it was made", () => {
   assert.deepEqual(draw(root.stream("net").stream("a"), 5), draw(new Prng(3, "net/a"), 5));
 });
 
-test("numbers spread evenly and stay inside their bounds", () => {
+test("spreads numbers evenly within their bounds", () => {
   const prng = new Prng(42);
   const counts = Array.from({ length: 10 }, () => 0);
   for (let round = 0; round < 100_000; round++) {
@@ -46,7 +46,7 @@ test("numbers spread evenly and stay inside their bounds", () => {
   assert.ok(Math.abs(hits - 2500) < 250, String(hits));
 });
 
-test("shuffle keeps all items, pick takes one of them, bytes has the length asked for", () => {
+test("shuffle keeps all items, pick returns one, and bytes has the requested length", () => {
   const prng = new Prng(9);
   const items = Array.from({ length: 20 }, (_, at) => at);
   assert.deepEqual(

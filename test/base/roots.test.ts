@@ -2,7 +2,7 @@ import { strict as assert } from "node:assert";
 import { test } from "node:test";
 import { innermostFirst, rootOf } from "../../src/base/roots.ts";
 
-test("a path lies in the innermost directory that holds it, and in no namesake", () => {
+test("finds the innermost root of a path, ignoring roots that only share a prefix", () => {
   const roots = innermostFirst(["/a", "/a/b", "/a"]);
   assert.deepEqual(roots, ["/a/b", "/a"]);
   const cases = {

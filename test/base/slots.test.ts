@@ -1,12 +1,13 @@
-// Slots against a map of what was put in.
+// Checks Slots against a Map.
 
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import fc from "fast-check";
 import { Slots } from "../../src/base/slots.ts";
 
-test("each thing keeps its slot until it is taken out", () => {
-  // A number puts something in, or takes out the thing that has been there for so many others.
+test("keeps each item in its slot until it's removed", () => {
+  // Null adds an item. A number removes the item at that index, or adds one if there's no such
+  // item.
   const steps = fc.array(fc.option(fc.nat(9), { nil: null }), { maxLength: 200 });
   fc.assert(
     fc.property(steps, (takenOrPut) => {
@@ -34,14 +35,14 @@ test("each thing keeps its slot until it is taken out", () => {
   );
 });
 
-test("an empty slot cannot be emptied again", () => {
+test("throws when an empty slot is emptied again", () => {
   const slots = new Slots<string>();
   const slot = slots.put("a");
   slots.takeOut(slot);
   assert.throws(() => slots.takeOut(slot), /slot 0 is empty/);
 });
 
-test("clear empties them and they can be used again", () => {
+test("reuses slots after clear", () => {
   const slots = new Slots<string>();
   slots.put("a");
   slots.clear();

@@ -2,7 +2,7 @@ import { strict as assert } from "node:assert";
 import { describe, it } from "node:test";
 import { StartRefused } from "../../src/base/start-refused.ts";
 
-describe("the code of a refused start", () => {
+describe("StartRefused.code", () => {
   const cases = [
     [
       "cannot listen on 127.0.0.1:9092: it is in use; stop what listens there, or choose another port",
@@ -24,7 +24,7 @@ describe("the code of a refused start", () => {
     it(`${code}: ${sentence}`, () => assert.equal(new StartRefused(sentence).code, code));
   }
 
-  it("is what its thrower says, if he does", () => {
+  it("uses an explicit code if one is given", () => {
     assert.equal(new StartRefused("x", "INVALID_OPTION").code, "INVALID_OPTION");
   });
 });

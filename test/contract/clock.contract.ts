@@ -1,4 +1,4 @@
-// What every Clock port must do, the real one and the simulated one alike.
+// The contract for the real and the simulated Clock port.
 
 import assert from "node:assert/strict";
 import { describe, it } from "node:test";
@@ -9,7 +9,7 @@ export type ClockUnderTest = { readonly clock: Clock; readonly progress: Progres
 
 export function clockContract(name: string, make: () => ClockUnderTest): void {
   describe(`Clock: ${name}`, () => {
-    it("never goes back", async () => {
+    it("never goes backward", async () => {
       const { clock, progress } = make();
       let last = clock.monotonicMs();
       for (let turn = 0; turn < 20; turn++) {
@@ -20,12 +20,12 @@ export function clockContract(name: string, make: () => ClockUnderTest): void {
       }
     });
 
-    it("tells wall time in whole milliseconds", () => {
+    it("returns wall-clock time in whole milliseconds", () => {
       const { clock } = make();
       assert.ok(Number.isSafeInteger(clock.wallMs()));
     });
 
-    it("fires timers late at most, never early, and once", async () => {
+    it("fires each timer once, and never early", async () => {
       const { clock, progress } = make();
       const startedMs = clock.monotonicMs();
       const fired: number[] = [];
@@ -42,7 +42,7 @@ export function clockContract(name: string, make: () => ClockUnderTest): void {
       assert.equal(fired.length, delays.length);
     });
 
-    it("forgets stopped timers, fired or not", async () => {
+    it("cancels a timer, and allows stopping one that has fired", async () => {
       const { clock, progress } = make();
       const stopped = clock.startTimer(5, () => assert.fail("it was stopped"));
       let fired = false;
@@ -56,14 +56,14 @@ export function clockContract(name: string, make: () => ClockUnderTest): void {
       await progress.pass(20);
     });
 
-    it("waits for delays that a 32-bit timer cannot hold", async () => {
+    it("handles delays that overflow a 32-bit timer", async () => {
       const { clock, progress } = make();
       const timer = clock.startTimer(2 ** 33, () => assert.fail("far too early"));
       await progress.pass(10);
       clock.stopTimer(timer);
     });
 
-    it("runs what is to run soon in the order given, after the caller", async () => {
+    it("runs soon callbacks in order, after the caller returns", async () => {
       const { clock, progress } = make();
       const order: number[] = [];
       for (const turn of [1, 2, 3]) clock.soon(() => order.push(turn));

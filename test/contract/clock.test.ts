@@ -1,4 +1,4 @@
-// Runs the contract of Clock against Node's timers and the simulator.
+// Runs the Clock contract against Node's timers and the simulator.
 
 import assert from "node:assert/strict";
 import { describe, it } from "node:test";
@@ -22,7 +22,7 @@ function simulated(seed: number) {
 for (const seed of [1, 2, 3]) clockContract(`simulated, seed ${seed}`, () => simulated(seed));
 
 describe("simulated clock", () => {
-  it("lets the wall clock jump and drift, and nothing else", () => {
+  it("jumps and drifts the wall clock without affecting monotonic time", () => {
     const { clock, scheduler, wall } = simulated(1);
     const monotonicMs = clock.monotonicMs();
     wall.jump(-3_600_000);
@@ -34,7 +34,7 @@ describe("simulated clock", () => {
     assert.equal(clock.monotonicMs(), monotonicMs + 1_000);
   });
 
-  it("fires nothing of a life that has ended", () => {
+  it("fires nothing after its process has ended", () => {
     const { clock, scheduler, life } = simulated(1);
     clock.startTimer(1, () => assert.fail("the life had ended"));
     clock.soon(() => assert.fail("the life had ended"));

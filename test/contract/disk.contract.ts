@@ -1,4 +1,4 @@
-// What every Disk port must do: the real one, the one in memory and the simulated one.
+// The contract for the real, in-memory and simulated Disk ports.
 
 import assert from "node:assert/strict";
 import { describe, it } from "node:test";
@@ -15,7 +15,7 @@ import type { Progress } from "./support.ts";
 export type DiskUnderTest = {
   readonly disk: Disk;
   readonly progress: Progress;
-  /** A directory of its own that exists. */
+  /** An existing directory for this test alone. */
   readonly root: string;
   readonly clean?: () => void;
 };
@@ -87,7 +87,7 @@ export function diskContract(name: string, make: () => DiskUnderTest): void {
   };
 
   describe(`Disk: ${name}`, () => {
-    check("writes, reads and tells sizes", async (hands) => {
+    check("writes, reads and reports sizes", async (hands) => {
       const path = `${hands.root}/file`;
       await hands.do("create", { path });
       assert.equal(await hands.do("size", { path }), 0);
@@ -101,7 +101,7 @@ export function diskContract(name: string, make: () => DiskUnderTest): void {
       assert.equal(none.bytesWritten, 0);
     });
 
-    check("reads into a buffer of its own, shorter at the end of the file", async (hands) => {
+    check("reads into a separate buffer, which is shorter at the end of the file", async (hands) => {
       const path = `${hands.root}/file`;
       await hands.put(path, "0123456789");
       for (const [position, length, expected] of [
@@ -121,7 +121,7 @@ export function diskContract(name: string, make: () => DiskUnderTest): void {
       assert.equal(await hands.text(path), "0123456789");
     });
 
-    check("does not write to what it was given, nor keep it", async (hands) => {
+    check("doesn't keep a reference to written chunks", async (hands) => {
       const path = `${hands.root}/file`;
       await hands.do("create", { path });
       const chunk = bytesOf("given");
@@ -140,7 +140,7 @@ export function diskContract(name: string, make: () => DiskUnderTest): void {
       assert.equal(await hands.text(path), "a\0\0");
     });
 
-    check("takes many chunks and large ones", async (hands) => {
+    check("writes many chunks and large chunks", async (hands) => {
       const path = `${hands.root}/file`;
       await hands.do("create", { path });
       const many = Array.from({ length: 3_000 }, (_, index) => Uint8Array.of(index % 251));
@@ -155,7 +155,7 @@ export function diskContract(name: string, make: () => DiskUnderTest): void {
       assert.ok(Buffer.from(read.subarray(3_003_000)).equals(large));
     });
 
-    check("makes files once and never by writing", async (hands) => {
+    check("creates a file only once, and never on write", async (hands) => {
       const path = `${hands.root}/file`;
       const chunks = [bytesOf("x")];
       assert.equal(faultOf(await hands.try("write", { path, position: 0, chunks })), "ENOENT");
@@ -165,7 +165,7 @@ export function diskContract(name: string, make: () => DiskUnderTest): void {
       assert.equal(faultOf(await hands.try("create", { path: stray })), "ENOENT");
     });
 
-    check("says what is missing", async (hands) => {
+    check("fails with ENOENT for missing paths", async (hands) => {
       const path = `${hands.root}/missing`;
       const to = `${hands.root}/other`;
       const outcomes = [
@@ -195,7 +195,7 @@ export function diskContract(name: string, make: () => DiskUnderTest): void {
       ]);
     });
 
-    check("makes and removes directories", async (hands) => {
+    check("creates and removes directories", async (hands) => {
       const path = `${hands.root}/x/y/z`;
       await hands.do("makeDirectory", { path });
       await hands.do("makeDirectory", { path });
@@ -206,7 +206,7 @@ export function diskContract(name: string, make: () => DiskUnderTest): void {
       assert.deepEqual(await hands.do("list", { path: `${hands.root}/x/y` }), []);
     });
 
-    check("renames over what is there, and open files follow", async (hands) => {
+    check("renames over an existing file, even while both are open", async (hands) => {
       const [from, to] = [`${hands.root}/from`, `${hands.root}/to`];
       await hands.put(to, "old");
       await hands.put(from, "new");
@@ -219,7 +219,7 @@ export function diskContract(name: string, make: () => DiskUnderTest): void {
       assert.equal(await hands.text(from), "another");
     });
 
-    check("renames directories with all that is in them", async (hands) => {
+    check("renames a directory with its content", async (hands) => {
       const [from, to] = [`${hands.root}/from`, `${hands.root}/to`];
       await hands.do("makeDirectory", { path: from });
       await hands.put(`${from}/file`, "inside");
@@ -232,7 +232,7 @@ export function diskContract(name: string, make: () => DiskUnderTest): void {
       assert.equal(faultOf(await hands.try("rename", { from, to })), "ENOTEMPTY");
     });
 
-    check("starts anew after an unlink", async (hands) => {
+    check("creates a fresh file after an unlink", async (hands) => {
       const path = `${hands.root}/file`;
       await hands.put(path, "first");
       await hands.do("unlink", { path });
@@ -240,7 +240,7 @@ export function diskContract(name: string, make: () => DiskUnderTest): void {
       assert.equal(await hands.text(path), "2");
     });
 
-    check("does not take files for directories or the other way round", async (hands) => {
+    check("fails when a file is used as a directory, or the reverse", async (hands) => {
       const file = `${hands.root}/file`;
       await hands.put(file, "");
       const outcomes = [
@@ -254,7 +254,7 @@ export function diskContract(name: string, make: () => DiskUnderTest): void {
       assert.ok(!(await hands.try("makeDirectory", { path: file })).ok);
     });
 
-    check("syncs files and directories, several at once", async (hands, { disk, progress }) => {
+    check("syncs several files and directories concurrently", async (hands, { disk, progress }) => {
       const paths = Array.from({ length: 20 }, (_, index) => `${hands.root}/${index}`);
       for (const path of paths) await hands.put(path, path);
       let answered = 0;
@@ -275,7 +275,7 @@ export function diskContract(name: string, make: () => DiskUnderTest): void {
     });
 
     check(
-      "keeps the order of one path while a sync is under way",
+      "keeps a path's operations in order during a sync",
       async (hands, { disk, progress }) => {
         const path = `${hands.root}/file`;
         const moved = `${hands.root}/moved`;
@@ -302,7 +302,7 @@ export function diskContract(name: string, make: () => DiskUnderTest): void {
     );
 
     check(
-      "keeps the order of one path while writes are under way",
+      "keeps a path's operations in order during writes",
       async (hands, { disk, progress }) => {
         const path = `${hands.root}/file`;
         await hands.do("create", { path });
@@ -313,7 +313,7 @@ export function diskContract(name: string, make: () => DiskUnderTest): void {
         };
         const write = (position: number, text: string): void =>
           submit({ operation: "write", args: { path, position, chunks: [bytesOf(text)] } });
-        // Each of them would leave another file behind if it came sooner or later.
+        // Any reordering would produce different file content.
         write(0, "abcdef");
         write(2, "CDEF");
         submit({ operation: "truncate", args: { path, size: 4 } });
@@ -330,18 +330,18 @@ export function diskContract(name: string, make: () => DiskUnderTest): void {
       },
     );
 
-    check("tells how much room there is", async (hands) => {
+    check("reports total and free space", async (hands) => {
       const { totalBytes, freeBytes } = await hands.do("space", { path: hands.root });
       assert.ok(totalBytes > 0 && freeBytes >= 0 && freeBytes <= totalBytes);
     });
 
-    check("tells the same run of the system each time, or none", async (hands) => {
+    check("returns the same boot ID, or null, every time", async (hands) => {
       const bootId = await hands.do("bootId", { path: hands.root });
       assert.notEqual(bootId, "");
       assert.equal(await hands.do("bootId", { path: hands.root }), bootId);
     });
 
-    check("has no boot id for a path that doesn't exist", async (hands) => {
+    check("fails to return a boot ID for a missing path", async (hands) => {
       const outcome = await hands.try("bootId", { path: `${hands.root}/missing` });
       assert.equal(outcome.ok ? "" : outcome.fault, "ENOENT");
     });

@@ -1,4 +1,4 @@
-// Runs the contract of Disk against node:fs, memory and the simulator, and what only one of them has.
+// Runs the Disk contract against node:fs, memory and the simulator, plus tests specific to each.
 
 import assert from "node:assert/strict";
 import { mkdtempSync, readdirSync, rmSync } from "node:fs";
@@ -55,7 +55,7 @@ for (const seed of [1, 2, 3]) diskContract(`simulated, seed ${seed}`, () => simu
 const bytes = (length: number, fill: number): Uint8Array => new Uint8Array(length).fill(fill);
 
 describe("memory disk", () => {
-  it("tells of a full disk by a short count, then by a fault", () => {
+  it("reports a full disk with a short write, then ENOSPC", () => {
     const hands = new DiskByHand(memoryDisk(100));
     hands.do("create", { path: "f" });
     hands.do("write", { path: "f", position: 0, chunks: [bytes(60, 1)] });
@@ -64,7 +64,7 @@ describe("memory disk", () => {
     assert.equal(short.bytesWritten, 40);
     const full = hands.try("write", { path: "f", position: 100, chunks });
     assert.equal(full.ok ? "none" : full.fault, "ENOSPC");
-    // What is there may be written over.
+    // Overwriting needs no space.
     assert.equal(hands.do("write", { path: "f", position: 0, chunks }).bytesWritten, 60);
     hands.do("truncate", { path: "f", size: 10 });
     assert.equal(hands.do("write", { path: "f", position: 10, chunks }).bytesWritten, 60);
@@ -72,7 +72,7 @@ describe("memory disk", () => {
 });
 
 describe("real disk", () => {
-  it("keeps no more descriptors than it may, and none after close", () => {
+  it("limits its open descriptors, and closes them all on close", () => {
     const root = mkdtempSync(`${tmpdir()}/gofka-disk-`);
     const open = (): number => readdirSync("/proc/self/fd").length;
     const before = open();
@@ -92,7 +92,7 @@ describe("real disk", () => {
   });
 });
 
-/** A simulated disk whose operations happen when the test says so, and at once. */
+/** Returns a simulated disk that the test drives synchronously. */
 function byHand(seed: number): { sim: SimDisk; hands: DiskByHand; restart: () => DiskByHand } {
   const sim = new SimDisk(new Prng(seed, "disk"), { ...calmDisk, stallsPerMille: 0 });
   const restart = (): DiskByHand => {
@@ -114,7 +114,7 @@ function byHand(seed: number): { sim: SimDisk; hands: DiskByHand; restart: () =>
 describe("simulated disk", () => {
   const seeds = Array.from({ length: 500 }, (_, index) => index);
 
-  it("keeps what was synced over a power cut, content and name", () => {
+  it("keeps synced content and names across a power failure", () => {
     for (const seed of seeds) {
       const { sim, hands, restart } = byHand(seed);
       hands.makeDirectory("/d");
@@ -130,7 +130,7 @@ describe("simulated disk", () => {
     }
   });
 
-  it("loses, keeps, tears and lengthens what was not", () => {
+  it("loses, keeps, tears or zero-extends unsynced data", () => {
     const seen = new Set<string>();
     for (const seed of seeds) {
       const { sim, hands, restart } = byHand(seed);
@@ -162,7 +162,7 @@ describe("simulated disk", () => {
     }
   });
 
-  it("loses names apart from contents", () => {
+  it("loses names independently of content", () => {
     const seen = new Set<string>();
     for (const seed of seeds) {
       const { sim, hands, restart } = byHand(seed);
@@ -182,7 +182,7 @@ describe("simulated disk", () => {
     }
   });
 
-  it("fails a sync once, and then lies", () => {
+  it("fails a sync once, then falsely succeeds", () => {
     const seen = new Set<string>();
     for (const seed of seeds.slice(0, 60)) {
       const { sim, hands, restart } = byHand(seed);
@@ -201,7 +201,7 @@ describe("simulated disk", () => {
     assert.deepEqual([...seen].sort(), ["0 0", "10 0"]);
   });
 
-  it("fills up, with a short count first", () => {
+  it("reports a full disk with a short write first", () => {
     const { sim, hands } = byHand(1);
     sim.quotaBytes = 100;
     hands.do("create", { path: "/f" });
@@ -213,7 +213,7 @@ describe("simulated disk", () => {
     assert.equal(hands.do("write", { path: "/f", position: 100, chunks }).bytesWritten, 120);
   });
 
-  it("flips one bit of what is on disk", () => {
+  it("flips one bit of synced data", () => {
     const { sim, hands } = byHand(1);
     hands.write("/f", bytes(100, 0));
     assert.equal(sim.flipBit("/f"), false);
@@ -226,7 +226,7 @@ describe("simulated disk", () => {
     );
   });
 
-  it("does not answer a life that has ended, nor tell whether its last operations happened", () => {
+  it("never replies to a dead process, whose last operations may or may not take effect", () => {
     const seen = new Set<number>();
     for (const seed of seeds.slice(0, 40)) {
       const scheduler = new Scheduler(seed);

@@ -1,4 +1,4 @@
-// The contract of Jobs, against the pool of threads and the simulator.
+// Runs the Jobs contract against the thread pool and the simulator.
 
 import assert from "node:assert/strict";
 import { describe, it } from "node:test";
@@ -42,7 +42,7 @@ function jobsContract(name: string, make: () => JobsUnderTest): void {
   };
 
   describe(`Jobs: ${name}`, () => {
-    test("answers with the function's result and leaves the input alone", async (under) => {
+    test("returns the function's result without taking over the input", async (under) => {
       const whole = new Uint8Array([0, 1, 2, 3, 4, 5]);
       const job = { name: "reverse", input: whole.subarray(1, 4), options: {} };
       const answered = runOne(under, job);
@@ -51,7 +51,7 @@ function jobsContract(name: string, make: () => JobsUnderTest): void {
       assert.equal(whole.byteLength, 6);
     });
 
-    test("gives the bytes of a view, not of all that lies behind it", async (under) => {
+    test("returns only a view's bytes, not its whole buffer", async (under) => {
       const input = new Uint8Array(100_000).fill(7);
       const job = { name: "window", input, options: { from: 10, to: 12 } };
       const outcome = await runOne(under, job);
@@ -59,7 +59,7 @@ function jobsContract(name: string, make: () => JobsUnderTest): void {
       assert.deepEqual([...outcome.value], [7, 7]);
     });
 
-    test("answers faults as faults", async (under) => {
+    test("returns faults as outcomes", async (under) => {
       const input = new Uint8Array(1);
       const refused = await runOne(under, { name: "refuse", input, options: {} });
       assert.deepEqual(refused, { ok: false, fault: "corrupt", detail: "as asked" });
@@ -67,7 +67,7 @@ function jobsContract(name: string, make: () => JobsUnderTest): void {
       assert.equal(unknown.ok === false && unknown.fault, "refused");
     });
 
-    test("answers many jobs, each once", async (under) => {
+    test("completes each of many jobs exactly once", async (under) => {
       const answers: number[] = [];
       for (let number = 0; number < 50; number++) {
         const job = { name: "reverse", input: new Uint8Array([number]), options: {} };

@@ -1,4 +1,4 @@
-// What every Peers port must do, the real one and the simulated one alike.
+// The contract for the real and the simulated Peers port.
 
 import assert from "node:assert/strict";
 import { describe, it } from "node:test";
@@ -34,7 +34,7 @@ function optionsOf(nodeId: number, clusterId = "cluster-a"): PeersOptions {
   };
 }
 
-/** One end of a stream with all that was heard of it. */
+/** One end of a stream, with a record of its events. */
 class End implements PeerStreamEvents {
   stream: PeerStream | undefined;
   hello: PeerHello | undefined;
@@ -81,7 +81,7 @@ class Bench {
   readonly accepted: End[] = [];
   address: SocketAddress | undefined;
   private listener: { close(done: () => void): void } | undefined;
-  /** The lane for small messages, and that for large ones. */
+  /** The lanes to use for small and large messages. */
   readonly small: PeerHello["lane"];
   readonly large: PeerHello["lane"];
 
@@ -159,14 +159,14 @@ export function peersContract(
       try {
         await body(bench);
       } finally {
-        // A listener that stays open keeps the process, and with it the whole run, from ending.
+        // An open listener would keep the test process from exiting.
         await bench.close();
       }
     });
   };
 
   describe(`Peers: ${name}`, () => {
-    test("tells each side who the other one is, on both lanes", async (bench) => {
+    test("exchanges identities on both lanes", async (bench) => {
       await bench.listen();
       const control = bench.connect(bench.small);
       const bulk = bench.connect(bench.large);
@@ -183,7 +183,7 @@ export function peersContract(
       isSaid(heard[1]!.hello, { ...optionsOf(2).hello, lane: large });
     });
 
-    test("refuses a node of another cluster, and says why", async (bench) => {
+    test("refuses a node from another cluster, with the reason", async (bench) => {
       await bench.listen();
       const stranger = bench.connect(bench.small, optionsOf(2, "cluster-b"));
       await bench.until(() => stranger.closings.length > 0);
@@ -214,7 +214,7 @@ export function peersContract(
       );
     });
 
-    test("asks for patience above the high-water mark, and delivers all the same", async (bench) => {
+    test("applies backpressure above the high-water mark, and still delivers", async (bench) => {
       const { client, server } = await bench.join(bench.large);
       let sent = 0;
       while (client.stream!.send(numbered(500_000, sent++))) assert.ok(sent < 1_000);
@@ -227,7 +227,7 @@ export function peersContract(
       );
     });
 
-    test("takes a message up to the bound, and ends the stream at a larger one", async (bench) => {
+    test("accepts a message at the size limit, and closes the stream on a larger one", async (bench) => {
       const { client, server } = await bench.join();
       client.stream!.send(numbered(MESSAGE_BYTES_MAX, 1));
       await bench.until(() => server.messages.length === 1);
@@ -239,7 +239,7 @@ export function peersContract(
       assert.equal(server.messages.length, 1);
     });
 
-    test("does not believe the other side's bound", async (bench) => {
+    test("enforces its own size limit on incoming messages", async (bench) => {
       await bench.listen();
       const client = bench.connect(bench.small, {
         ...optionsOf(2),
@@ -255,7 +255,7 @@ export function peersContract(
     });
 
     for (const side of ["client", "server"] as const) {
-      test(`ends in good order when the ${side} closes`, async (bench) => {
+      test(`closes gracefully when the ${side} closes`, async (bench) => {
         const ends = await bench.join();
         const other = side === "client" ? ends.server : ends.client;
         ends[side].stream!.send(numbered(100_000, 1));
@@ -271,7 +271,7 @@ export function peersContract(
       });
     }
 
-    test("hears that nobody listens", async (bench) => {
+    test("fails with ECONNREFUSED if nothing is listening", async (bench) => {
       await bench.listen();
       await bench.unlisten();
       const end = bench.connect(bench.small);
@@ -280,7 +280,7 @@ export function peersContract(
       assert.equal(end.stream, undefined);
     });
 
-    test("lets streams be when the listener closes", async (bench) => {
+    test("keeps streams open when the listener closes", async (bench) => {
       const { client, server } = await bench.join();
       await bench.unlisten();
       client.stream!.send(numbered(4, 1));

@@ -1,4 +1,4 @@
-// Runs the contract of Peers against gRPC and the simulator.
+// Runs the Peers contract against gRPC and the simulator.
 
 import assert from "node:assert/strict";
 import { describe, it } from "node:test";
@@ -41,7 +41,7 @@ peersContract(
 
 const nodes = makeIdentity({ name: [["CN", "nodes"]], days: 1, isAuthority: true });
 const stored = (text: string) => ({ text, password: null });
-/** Of a node that shows its certificate and looks at the other's. */
+/** Returns bulk peers that use mutual TLS. */
 function certified(nodeId: number) {
   const own = makeIdentity({ name: [["CN", "node"]], days: 1, uri: nodeUri(nodeId) }, nodes);
   const both = stored(keyPem(own) + own.certificate);
@@ -103,7 +103,7 @@ for (const seed of [1, 2, 3, 4]) {
 }
 
 describe("simulated peers", () => {
-  it("lose what was on its way when a stream breaks or a process dies", () => {
+  it("lose messages in flight when a stream breaks or a process dies", () => {
     for (let seed = 1; seed <= 10; seed++) {
       const { scheduler, server, client, serverLife } = simulated(seed);
       const options = {
@@ -135,7 +135,7 @@ describe("simulated peers", () => {
     }
   });
 
-  it("tell who has let somebody in that nobody waits there any more", () => {
+  it("notify the accepting side if the dialer is already gone", () => {
     const { scheduler, network, server, client } = simulated(1);
     const options = {
       hello: { clusterId: "c", nodeId: 1, directoryId: null, workerIndex: 0 },

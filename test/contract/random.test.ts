@@ -1,4 +1,4 @@
-// The contract of Random, against the system's generator and the simulator.
+// Runs the Random contract against the system's generator and the simulator.
 
 import assert from "node:assert/strict";
 import { describe, it } from "node:test";
@@ -9,7 +9,7 @@ import { SimRandom } from "../../simulator/src/twins/random.ts";
 
 function randomContract(name: string, make: () => Random): void {
   describe(`Random: ${name}`, () => {
-    it("draws 32 bits, all of them in use", () => {
+    it("uses all 32 bits", () => {
       const random = make();
       let ones = 0;
       let zeros = 0;
@@ -23,7 +23,7 @@ function randomContract(name: string, make: () => Random): void {
       assert.equal(zeros >>> 0, 0xffff_ffff);
     });
 
-    it("draws fractions over the whole of [0, 1)", () => {
+    it("spreads floats over [0, 1)", () => {
       const random = make();
       const buckets = Array.from({ length: 10 }, () => 0);
       for (let draw = 0; draw < 5_000; draw++) {
@@ -34,7 +34,7 @@ function randomContract(name: string, make: () => Random): void {
       assert.ok(Math.min(...buckets) > 350, buckets.join(" "));
     });
 
-    it("gives fresh bytes in a buffer of their own", () => {
+    it("returns fresh bytes in a separate buffer", () => {
       const random = make();
       const seen = new Set<string>();
       for (let draw = 0; draw < 100; draw++) {

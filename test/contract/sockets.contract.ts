@@ -1,4 +1,4 @@
-// What every Sockets port must do, the real one and the simulated one alike.
+// The contract for the real and the simulated Sockets port.
 
 import assert from "node:assert/strict";
 import { describe, it } from "node:test";
@@ -17,23 +17,23 @@ import type {
 } from "../../src/runtime/ports.ts";
 import type { Progress } from "./support.ts";
 
-/** `host`: an address that both ports know as this machine. */
+/** `host` is an address at which the client can reach the server. */
 export type SocketsUnderTest = {
   readonly server: NodeSockets;
-  /** Of another node on the same machine. */
+  /** Another node on the same machine. */
   readonly neighbour: NodeSockets;
   readonly client: Sockets;
   readonly host: string;
   readonly progress: Progress;
   /** Whether several listeners can share an address here. */
   readonly shares: boolean;
-  /** Whether an address can be held without listening there. */
+  /** Whether an address can be reserved without listening on it. */
   readonly holds: boolean;
-  /** All of it over TLS. */
+  /** If set, all connections use TLS. */
   readonly tls?: { readonly listens: TlsSettings; readonly dials: TlsDialOptions };
 };
 
-/** One end of a connection with all that was heard of it. */
+/** One end of a connection, with a record of its events. */
 class End implements ConnectionEvents {
   connection: Connection | undefined;
   readonly chunks: Uint8Array[] = [];
@@ -73,7 +73,7 @@ class End implements ConnectionEvents {
   }
 }
 
-/** Has room for the next bytes, which may be used or not. */
+/** An end that offers its own read buffer, which the port may or may not use. */
 class RoomyEnd extends End {
   readonly #room = new Uint8Array(1000);
   readonly read: number[] = [];
@@ -202,7 +202,7 @@ export function socketsContract(name: string, make: () => SocketsUnderTest): voi
       client.connection!.write([]);
     });
 
-    test("who has room for the next bytes is told of all, in order", async (bench) => {
+    test("delivers all bytes in order to a receiver with its own buffer", async (bench) => {
       const listening = await bench.listen();
       const client = new RoomyEnd();
       bench.connect({ host: bench.under.host, port: listening.address!.port }, client);
@@ -216,7 +216,7 @@ export function socketsContract(name: string, make: () => SocketsUnderTest): voi
       assertQuietEnd(client);
     });
 
-    test("refuses a connection where nobody listens", async (bench) => {
+    test("refuses a connection if nothing is listening", async (bench) => {
       const listening = await bench.listen();
       const { port } = listening.address!;
       let closed = false;
@@ -237,7 +237,7 @@ export function socketsContract(name: string, make: () => SocketsUnderTest): voi
       assert.equal(second.fault?.ok === false && second.fault.fault, "EADDRINUSE");
     });
 
-    test("spreads connections over those who share a port", async (bench) => {
+    test("spreads connections over listeners that share a port", async (bench) => {
       if (!bench.under.shares) return;
       const first = await bench.listen({ shared: true });
       const { port } = first.address!;
@@ -251,7 +251,7 @@ export function socketsContract(name: string, make: () => SocketsUnderTest): voi
       assert.ok(first.ends.length > 0 && second.ends.length > 0);
     });
 
-    test("says whether several may listen, and refuses it where they may not", async (bench) => {
+    test("reports whether a reserved port can be shared", async (bench) => {
       const { server, shares } = bench.under;
       const { port } = (await bench.listen()).address!;
       const held = need(await bench.hold(server, port));
@@ -264,7 +264,7 @@ export function socketsContract(name: string, make: () => SocketsUnderTest): voi
       assert.equal(fault?.ok === false ? fault.fault : "none", shares ? "none" : "EINVAL");
     });
 
-    test("holds an address for one node, whose listeners alone open it", async (bench) => {
+    test("reserves an address for one node's listeners", async (bench) => {
       const { server, neighbour, host, holds } = bench.under;
       if (!holds) return;
       const first = await bench.listen();
@@ -284,7 +284,7 @@ export function socketsContract(name: string, make: () => SocketsUnderTest): voi
       need(await bench.hold(neighbour, port)).release();
     });
 
-    test("frees its port at once, and lets connections be", async (bench) => {
+    test("frees the port immediately on close, and keeps connections open", async (bench) => {
       const { client, server, listening } = await bench.join();
       let closed = false;
       listening.listener.close(() => (closed = true));
@@ -306,12 +306,12 @@ export function socketsContract(name: string, make: () => SocketsUnderTest): voi
       assert.equal(Buffer.compare(server.received, pattern(1000)), 0);
     });
 
-    test("tells of bytes that wait, and once when they have left", async (bench) => {
+    test("reports buffered bytes, and emits drained once they're sent", async (bench) => {
       const { client, server } = await bench.join();
       client.connection!.write([pattern(100)]);
       await bench.until(() => server.receivedBytes === 100);
       await bench.until(() => client.connection!.bufferedBytes() === 0);
-      // What is encrypted always waits for a moment.
+      // With TLS, every write is buffered briefly.
       const before = bench.under.tls === undefined ? 0 : 1;
       assert.equal(client.drains, before, "nothing had to wait");
       server.connection!.pause();
@@ -328,7 +328,7 @@ export function socketsContract(name: string, make: () => SocketsUnderTest): voi
       assert.equal(client.connection!.bufferedBytes(), 0);
     });
 
-    test("ends in good order, with everything written before", async (bench) => {
+    test("ends gracefully after sending everything written before", async (bench) => {
       const { client, server } = await bench.join();
       client.connection!.write([pattern(500_000)]);
       client.connection!.end();
@@ -345,7 +345,7 @@ export function socketsContract(name: string, make: () => SocketsUnderTest): voi
       server.connection!.destroy();
     });
 
-    test("answers what came before the peer ended its side", async (bench) => {
+    test("can reply after the peer has ended its side", async (bench) => {
       const { client, server } = await bench.join();
       server.bytes = (chunk) => {
         End.prototype.bytes.call(server, chunk);
@@ -358,7 +358,7 @@ export function socketsContract(name: string, make: () => SocketsUnderTest): voi
       assertQuietEnd(client, server);
     });
 
-    test("hears nothing but the end after destroy", async (bench) => {
+    test("emits only closed after destroy", async (bench) => {
       const { client, server } = await bench.join();
       client.connection!.write([pattern(2_000_000)]);
       await bench.until(() => server.receivedBytes > 0);
@@ -370,7 +370,7 @@ export function socketsContract(name: string, make: () => SocketsUnderTest): voi
       assert.equal(server.closings[0]!.ok, true);
     });
 
-    test("destroys both ends at once", async (bench) => {
+    test("handles both ends being destroyed at once", async (bench) => {
       const { client, server } = await bench.join();
       client.connection!.destroy();
       server.connection!.destroy();

@@ -1,4 +1,4 @@
-// Runs the contract of Sockets against TCP and the simulator.
+// Runs the Sockets contract against TCP and the simulator.
 
 import assert from "node:assert/strict";
 import { connect } from "node:net";
@@ -46,7 +46,7 @@ socketsContract("TLS", () => ({
 }));
 tlsContract("TLS", () => ({ ...tcp, certificates }));
 
-/** Whether they let several listeners share an address. */
+/** Records whether each simulated system lets listeners share an address. */
 const systems = new Set<boolean>();
 
 function simulated(seed: number, options: NetworkOptions): SocketsUnderTest {
@@ -90,11 +90,11 @@ tlsContract("simulated", () => ({
 }));
 
 describe("simulated systems", () => {
-  it("share ports or do not", () => assert.equal(systems.size, 2));
+  it("include some that share ports and some that don't", () => assert.equal(systems.size, 2));
 });
 
 describe("TCP", () => {
-  it("lets a destroyed peer's reset be heard as a fault", async () => {
+  it("reports a reset by the peer as a fault", async () => {
     const closings: unknown[] = [];
     let port = 0;
     const listener = tcpSockets.listen(

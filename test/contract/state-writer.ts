@@ -1,4 +1,4 @@
-// Commits state until it is killed: with each batch all rows and the header change together.
+// Commits state until it's killed. Each batch changes all rows and the header together.
 
 import { bootIdAt } from "../../protocol/src/adapters/boot-id.ts";
 import { openStateDirectory } from "../../clients/streams/src/state/disk/state-directory.ts";

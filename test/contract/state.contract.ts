@@ -1,4 +1,4 @@
-// What every state directory must do: the one on disk, the one in memory and the simulated one.
+// The contract for on-disk, in-memory and simulated state directories.
 
 import assert from "node:assert/strict";
 import { describe, it } from "node:test";
@@ -13,7 +13,7 @@ import type { TextRange } from "../../clients/streams/src/state/sorted-map.ts";
 
 export type DirectoryUnderTest = {
   directory: StateDirectory;
-  /** As if the process had ended and another one had begun. */
+  /** Simulates a process restart. */
   restart(): void;
   clean(): void;
 };
@@ -50,7 +50,7 @@ export function stateContract(name: string, make: () => DirectoryUnderTest): voi
 
   describe(`state: ${name}`, () => {
     it(
-      "keeps rows and header over a restart",
+      "keeps rows and the header across a restart",
       using((under) => {
         const first = under.directory.open("0_0");
         assert.equal(first.header, undefined);
@@ -86,7 +86,7 @@ export function stateContract(name: string, make: () => DirectoryUnderTest): voi
     );
 
     it(
-      "keeps tasks and stores apart, whatever they are called",
+      "isolates tasks and stores, whatever their names",
       using(({ directory }) => {
         const [one, other] = [directory.open("0_0"), directory.open("1_0")];
         for (const store of ["counts", "Counts", 'a"b;--', "x".repeat(200)]) {
@@ -100,7 +100,7 @@ export function stateContract(name: string, make: () => DirectoryUnderTest): voi
     );
 
     it(
-      "keeps any bytes",
+      "stores arbitrary bytes",
       using(({ directory }) => {
         const backend = directory.open("0_0");
         const keys = [
@@ -132,7 +132,7 @@ export function stateContract(name: string, make: () => DirectoryUnderTest): voi
     );
 
     it(
-      "agrees with a plain map, whatever is written and asked",
+      "agrees with a Map under random writes and queries",
       using(({ directory }) => {
         const random = new Prng(7, name);
         const backend = directory.open("0_0");

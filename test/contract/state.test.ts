@@ -1,4 +1,5 @@
-// Runs the contract of state directories against a disk, memory and the simulator, and what only one of them has.
+// Runs the state directory contract against disk, memory and the simulator, plus tests specific to
+// each.
 
 import assert from "node:assert/strict";
 import { fork } from "node:child_process";
@@ -61,7 +62,7 @@ describe("state on disk", () => {
       directory.close();
       assert.throws(() => openStateDirectory(path, "bills"), /belongs to the application orders/);
       openStateDirectory(path, "orders").close();
-      // Nobody who only looks into it gives it a process, and the first one stays.
+      // Opening without a process ID doesn't assign one, and the first assigned ID stays.
       for (const processId of ["one", "two"]) {
         const taken = openStateDirectory(path, "orders", { processId });
         assert.equal(taken.processId, "one");
@@ -71,7 +72,7 @@ describe("state on disk", () => {
   );
 
   it(
-    "begins a damaged file anew, and says so",
+    "recreates a corrupt file with a warning",
     inDirectory((path) => {
       writeFileSync(`${path}/0_1.sqlite`, "no database at all ".repeat(100));
       const warnings: string[] = [];
@@ -83,7 +84,7 @@ describe("state on disk", () => {
   );
 
   it(
-    "knows for how long nobody has written to a file",
+    "reports how long a file has been idle",
     inDirectory((path) => {
       const directory = openStateDirectory(path, "app");
       assert.equal(directory.open("0_0").idleMs, undefined);
@@ -97,7 +98,7 @@ describe("state on disk", () => {
   );
 
   it(
-    "refuses a commit whole when the disk is full, and takes it when there is room",
+    "rejects a whole commit on a full disk, and accepts it once there's space",
     inDirectory((path) => {
       const database = new DatabaseSync(`${path}/state`);
       const backend = new SqliteBackend(database, 1_000);
@@ -128,8 +129,8 @@ describe("state on disk", () => {
   );
 });
 
-describe("state on disk whose process is killed", () => {
-  it("is that after one of its commits, in all stores", async () => {
+describe("state on disk after a kill", () => {
+  it("matches one commit in all stores", async () => {
     const path = mkdtempSync(`${tmpdir()}/gofka-state-`);
     for (const how of ["running", "restoring", "restoring", "running"]) {
       const child = fork(`${import.meta.dirname}/state-writer.ts`, [path, how]);
@@ -152,7 +153,7 @@ describe("state on disk whose process is killed", () => {
 });
 
 describe("simulated state", () => {
-  it("loses the last commits in a power cut, never one of the middle", () => {
+  it("loses only the most recent commits in a power failure", () => {
     const seen = new Set<string>();
     for (let seed = 0; seed < 200; seed++) {
       const directory = new SimStateDirectory();

@@ -1,14 +1,14 @@
-// What every contract suite is run with: a way to let the world go on until something has happened.
-// Real adapters wait for the event loop, the simulated ones for the scheduler's heap.
+// Lets a contract suite wait for a condition: on the event loop for real adapters, or on the
+// scheduler for simulated ones.
 
 import assert from "node:assert/strict";
 import { performance } from "node:perf_hooks";
 import type { Scheduler } from "../../simulator/src/core/scheduler.ts";
 
 export type Progress = {
-  /** Fails when it has not happened within ten seconds, real or virtual. */
+  /** Fails if the condition isn't met within ten seconds, real or virtual. */
   until(condition: () => boolean): Promise<void>;
-  /** Lets this much time pass. */
+  /** Lets `ms` milliseconds pass. */
   pass(ms: number): Promise<void>;
 };
 

@@ -1,5 +1,5 @@
-// A worker for the contract suite of Threads and Links: it posts envelopes when told, notes what it
-// hears, and dies in several ways. Imported by real worker threads and by the simulator alike.
+// The worker for the Threads and Links contract. It posts envelopes on request, records what it
+// receives, and can die in several ways. Used by both real threads and the simulator.
 
 import { AssertionFailed } from "../../protocol/src/base/assert.ts";
 import { failure, success } from "../../protocol/src/base/outcome.ts";
@@ -7,7 +7,7 @@ import type { Outcome } from "../../protocol/src/base/outcome.ts";
 import type { WorkerEvents, Job, RunningWorker } from "../../src/runtime/ports.ts";
 import type { CreateWorker } from "../../src/runtime/threads/worker-module.ts";
 
-/** One envelope as the receiver noted it. */
+/** A received envelope. */
 export type Heard = { readonly from: number; readonly life: number; readonly number: number };
 export type Report = {
   readonly heard: readonly Heard[];
@@ -52,7 +52,7 @@ export const createWorker: CreateWorker = (ports, settings, events): RunningWork
     const view = new DataView(head.buffer);
     view.setUint32(0, life);
     view.setUint32(4, number);
-    // Two views of one buffer that moves: they must stay whole and apart.
+    // Two views of one transferred buffer must arrive intact and separate.
     const buffer = new ArrayBuffer(2 * BLOB_BYTES);
     const blobs = [
       new Uint8Array(buffer, 0, BLOB_BYTES).fill(number & 0x7f),

@@ -1,5 +1,4 @@
-// What every Threads port, and the Links it wires, must do: the real ones (worker threads, inline)
-// and the simulated one alike.
+// The contract for the Threads port and its Links: worker threads, inline and simulated.
 
 import assert from "node:assert/strict";
 import { afterEach, describe, it } from "node:test";
@@ -12,7 +11,7 @@ const TURNS_MAX = 10_000;
 
 export type ThreadsUnderTest = { readonly threads: Threads; readonly progress: Progress };
 
-/** A worker as a test holds it. */
+/** A test's handle on a worker. */
 class Held {
   readonly ends: WorkerEnd[] = [];
   readonly stopNodes: string[] = [];
@@ -74,7 +73,7 @@ class Cluster {
     return this.value<Report>(index, "report");
   }
 
-  /** The report of a worker once it has heard this many envelopes. */
+  /** Returns a worker's report once it has received `count` envelopes. */
   async reportOf(index: number, count: number): Promise<Report> {
     for (let turn = 0; ; turn++) {
       const report = await this.report(index);
@@ -149,7 +148,7 @@ export function threadsContract(
       assert.equal(stats?.ok && stats.value.actors, 0);
     });
 
-    it("stops a worker, and says so after it has ended", async () => {
+    it("stops a worker, and calls back after it has ended", async () => {
       const workers = await open(1);
       const held = await workers.start(0);
       let endsWhenDone = -1;
@@ -166,7 +165,7 @@ export function threadsContract(
       assert.equal(held.ends.length, 1);
     });
 
-    it("tells how a worker died, and leaves no question unanswered", async () => {
+    it("reports how a worker died, and settles its pending requests", async () => {
       const workers = await open(2);
       await workers.startAll(2);
       let unanswered: Outcome<unknown> | undefined;
@@ -179,7 +178,7 @@ export function threadsContract(
       await workers.ended(1, "assertion");
     });
 
-    it("hears that a worker could not be built", async () => {
+    it("reports a worker that can't be created as crashed", async () => {
       const workers = await open(1);
       const held = workers.begin(0, { breaks: true });
       assert.match((await workers.ended(0, "crashed")).detail, /cannot be built/);
@@ -187,7 +186,7 @@ export function threadsContract(
       await workers.start(0, {});
     });
 
-    it("carries an actor's wish to stop the node", async () => {
+    it("forwards an actor's request to stop the node", async () => {
       const workers = await open(1);
       const held = await workers.start(0);
       await workers.request(0, "stopNode");
@@ -197,7 +196,7 @@ export function threadsContract(
   });
 
   describe(`Links: ${name}`, () => {
-    it("carries envelopes first in, first out per pair, whole, and gives nothing twice", async () => {
+    it("delivers envelopes intact, once, and in order per pair", async () => {
       const workers = await open(3);
       await workers.startAll(3);
       const count = 200;
@@ -213,7 +212,7 @@ export function threadsContract(
       assert.deepEqual(report.up, [true, true, true]);
     });
 
-    it("delivers what a worker posted before it died, then says that it is down", async () => {
+    it("delivers a dead worker's envelopes before reporting it down", async () => {
       const workers = await open(2);
       await workers.startAll(2);
       await workers.request(0, "post", { to: 1, count: 50 });
@@ -223,7 +222,7 @@ export function threadsContract(
       assert.deepEqual(numbersFrom(report.heard, 0), upTo(50));
       while (!(await workers.report(1)).log.includes("down 0")) await workers.progress.pass(1);
       assert.deepEqual((await workers.report(1)).up, [false, true]);
-      // To a worker that is down nothing happens.
+      // Posting to a worker that is down does nothing.
       await workers.request(1, "post", { to: 0, count: 5 });
       await workers.start(0, { life: 1 });
       while (!(await workers.report(1)).log.includes("up 0")) await workers.progress.pass(1);
@@ -233,7 +232,7 @@ export function threadsContract(
       assert.deepEqual(numbersFrom(heard, 1), [5, 6, 7, 8, 9]);
     });
 
-    it(`survives ${options.kills} deaths of one worker beside others`, async () => {
+    it(`survives ${options.kills} deaths of one worker while others run`, async () => {
       const workers = await open(3);
       await workers.startAll(3);
       for (let kill = 1; kill <= options.kills; kill++) {
@@ -257,7 +256,7 @@ export function threadsContract(
   });
 }
 
-/** Nothing of an earlier life came to a later one, and nothing out of order. */
+/** Checks that no envelope reached a later incarnation or arrived out of order. */
 async function checkReborn(workers: Cluster, kills: number): Promise<void> {
   const bystander = await workers.report(2);
   assert.equal(numbersFrom(bystander.heard, 0).length, 3 * kills);
@@ -277,7 +276,7 @@ async function checkReborn(workers: Cluster, kills: number): Promise<void> {
   const { log } = await workers.report(0);
   const expected = upTo(2 * kills).map((turn) => (turn % 2 === 0 ? "down 1" : "up 1"));
   assert.deepEqual(log.filter((line) => line.endsWith("1")).slice(-expected.length), expected);
-  // The youngest life has heard only what was posted to it: the newest numbers, in order.
+  // The latest incarnation received only its own envelopes: the newest numbers, in order.
   const posted = await workers.value<null>(0, "post", { to: 1, count: 2 });
   assert.equal(posted, null);
   const youngest = await workers.reportOf(1, 2);

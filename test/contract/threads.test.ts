@@ -1,4 +1,4 @@
-// Runs the contract of Threads and Links against the calling thread and the simulator.
+// Runs the Threads and Links contract against inline workers and the simulator.
 
 import { Prng } from "../../src/base/prng.ts";
 import { noJobs } from "../../src/runtime/threads/jobs.ts";

@@ -1,4 +1,5 @@
-// Whom a listener with TLS lets in, and by which name, over real sockets and simulated ones alike.
+// The contract for real and simulated TLS listeners: which clients are accepted, and under what
+// name.
 
 import assert from "node:assert/strict";
 import { describe, it } from "node:test";
@@ -13,11 +14,11 @@ import type { SocketsUnderTest } from "./sockets.contract.ts";
 
 export type Certificates = {
   readonly node: StoreSource;
-  /** Has signed those of node and client. */
+  /** The CA that signed the node's and the client's certificates. */
   readonly authority: StoreSource;
   readonly client: StoreSource;
   readonly clientName: string;
-  /** Of another authority. */
+  /** A certificate from another CA. */
   readonly stranger: StoreSource;
 };
 
@@ -37,12 +38,12 @@ export function tlsSettings(node: StoreSource, rest: Partial<TlsSettings> = {}):
 }
 
 type Attempt = {
-  /** The names by which clients were let in. */
+  /** Names of the accepted clients. */
   readonly letIn: (string | null)[];
   readonly refusals: string[];
 };
 
-/** Of one client; it has come to an end, or has been let in. */
+/** Connects one client, and waits until it's accepted or closed. */
 async function attempt(
   under: SocketsUnderTest,
   listens: TlsSettings,
@@ -72,7 +73,7 @@ async function attempt(
     {
       opened: (opened) => {
         connection = opened;
-        // As a frame of Kafka begins.
+        // Looks like the start of a Kafka frame.
         opened.write([new Uint8Array(8)]);
       },
       bytes: () => {},

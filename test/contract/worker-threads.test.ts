@@ -1,4 +1,4 @@
-// Runs the contract of Threads and Links against real worker threads, and what only they can do.
+// Runs the Threads and Links contract against real worker threads, plus tests specific to them.
 
 import assert from "node:assert/strict";
 import { readdirSync } from "node:fs";
@@ -12,7 +12,7 @@ import { threadsContract } from "./threads.contract.ts";
 const workerModule = new URL("./threads-worker.ts", import.meta.url);
 const log = { level: "silent" } as const;
 
-// Handles and memory of the process must not grow with every worker that dies.
+// The process's handles and memory must not grow with each dead worker.
 const marks: { fds: number; resources: number; rss: number }[] = [];
 function mark(kill: number): void {
   if (kill % 25 !== 0) return;
@@ -33,7 +33,7 @@ threadsContract(
 );
 
 describe("worker threads that die", () => {
-  it("leave no handles and no memory behind", { skip: process.platform !== "linux" }, () => {
+  it("leak no handles or memory", { skip: process.platform !== "linux" }, () => {
     const [first, ...later] = marks;
     assert.ok(first !== undefined && later.length === 3);
     for (const { fds, resources, rss } of later) {
@@ -66,14 +66,14 @@ describe("worker threads", () => {
   });
 
   for (const begun of [1, 2]) {
-    it(`run one worker where ${begun} were begun ahead, and end with it`, async () => {
+    it(`run one worker when ${begun} threads were started early, and end with it`, async () => {
       const ahead = beginWorkerPool(begun);
       const threads = createThreads({ workerModule, workerCount: 1, ahead, log });
       let ready = false;
       const events = { ready: () => (ready = true), ended: () => {}, stopNode: () => {} };
       const worker = threads.start(0, {}, events);
       await realProgress.until(() => ready);
-      // Those that are not as many as it takes are of no use to anybody.
+      // A pool of the wrong size is discarded.
       const kept = begun === 1 ? 1 : 0;
       await realProgress.until(() => ahead.pool.threads.length === kept);
       await new Promise<void>((resolve) => worker.stop(0, resolve));

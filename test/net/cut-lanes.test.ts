@@ -1,5 +1,5 @@
-// Two nodes whose packets are lost for a while speak again soon after, on both lanes: machines are network
-// namespaces, and the programs on them have real ports.
+// Two nodes must reconnect on both lanes soon after packet loss ends. They use real sockets, in
+// separate network namespaces.
 
 import { strict as assert } from "node:assert";
 import { join } from "node:path";
@@ -9,11 +9,11 @@ import { until } from "../support/kafka-client.ts";
 import { runProgram } from "../support/node-process.ts";
 
 const talkingNode = join(import.meta.dirname, "../support/talking-node.ts");
-/** Shorter than it takes to find out, a little longer, and such that the system waits long between its tries. */
+/** Outages that are too short to detect, just long enough, and long enough for TCP to back off. */
 const CUTS_MS = [1_500, 4_000, 11_000];
 const FOUND_WITHIN_MS = 2_000;
 
-test("after a cut of any length both lanes carry messages within 2 s", async (t) => {
+test("both lanes carry messages within 2 s after an outage of any length", async (t) => {
   const networks = CutNetworks.make(t, 2);
   if (networks === undefined) return t.diagnostic("NOT RUN: it needs root and the command ip");
   const nodes = [0, 1].map((at) => {

@@ -1,4 +1,4 @@
-// Until when certificates hold: those that are shown, whatever lies where they came from.
+// Certificate expiry is reported for the certificate in use, whatever its file contains now.
 
 import { strict as assert } from "node:assert";
 import { writeFileSync } from "node:fs";
@@ -10,7 +10,7 @@ import { scratchDirectory } from "../support/scratch.ts";
 
 const DAY_MS = 24 * 60 * 60 * 1000;
 
-it("a file that a listener cannot use says nothing of the certificate that it shows", (t) => {
+it("keeps reporting the old certificate if its replacement is unusable", (t) => {
   const authority = new Authority(scratchDirectory(t));
   const file = authority.sign("node", { days: 10 });
   const authorities = { file: authority.file, password: null };

@@ -1,4 +1,4 @@
-// Clients and nodes at one listener: each is known by what comes first, whether clients speak TLS there or not.
+// A listener tells clients from nodes by their first bytes, with or without client TLS.
 
 import { strict as assert } from "node:assert";
 import type { TestContext } from "node:test";
@@ -28,7 +28,7 @@ function certificatesOf(t: TestContext) {
   return { node, listener, nodes, clients };
 }
 
-/** What came to a listener, by whom: a node's id, or "client". */
+/** Listens, and records each message with its sender: a node ID or "client". */
 async function listen(t: TestContext, tls: TlsSettings | undefined, among: TlsSettings) {
   const heard: [string, string][] = [];
   const refusals: string[] = [];
@@ -56,7 +56,7 @@ async function listen(t: TestContext, tls: TlsSettings | undefined, among: TlsSe
   return { port, heard, refusals, openCount: () => open };
 }
 
-/** Connects, and says something once it is connected. */
+/** Connects and sends `words`. */
 function say(port: number, words: string, tls?: TlsDialOptions): { closed: boolean; end(): void } {
   let connection: Connection | undefined;
   const state = { closed: false, end: () => connection?.destroy() };
@@ -72,7 +72,7 @@ function say(port: number, words: string, tls?: TlsDialOptions): { closed: boole
 describe("a listener for clients and nodes", () => {
   for (const isSecure of [false, true]) {
     const where = isSecure ? "with TLS" : "without TLS";
-    it(`${where} knows one from the other`, async (t) => {
+    it(`distinguishes them ${where}`, async (t) => {
       const { node, listener, clients } = certificatesOf(t);
       const { port, heard, openCount } = await listen(
         t,
@@ -94,7 +94,7 @@ describe("a listener for clients and nodes", () => {
       await realProgress.until(() => openCount() === 0);
     });
 
-    it(`${where} does not take a client for a node`, async (t) => {
+    it(`doesn't accept a client's certificate as a node's ${where}`, async (t) => {
       const { node, listener, clients } = certificatesOf(t);
       const there = await listen(t, isSecure ? listener : undefined, node(1).listens);
       const own = stored(clients.sign("alice", { uri: nodeUri(2) }));
@@ -110,7 +110,7 @@ describe("a listener for clients and nodes", () => {
   }
 });
 
-it("who knows the runs of all nodes is no node without a certificate", async (t) => {
+it("rejects a peer that knows the incarnation IDs but has no certificate", async (t) => {
   const { node } = certificatesOf(t);
   const ports = { clock: realClock, disk: memoryDisk(), sockets: tcpSockets };
   const sockets = { ...tcpSockets, nodeTls: node(1).listens };

@@ -1,4 +1,4 @@
-// Who is let in where nodes prove themselves to one another, and what is said to whoever is not.
+// Mutual TLS between nodes: which peers are accepted, and the errors for the rest.
 
 import { strict as assert } from "node:assert";
 import type { TestContext } from "node:test";
@@ -16,7 +16,9 @@ function optionsOf(nodeId: number) {
   return { hello, messageBytesMax: 1024 };
 }
 
-/** What becomes of an attempt to reach a server: "opened", or why not; and who was let in there. */
+/**
+ * Dials a server. Returns "opened" or the error, and the peers that the server accepted or refused.
+ */
 async function attempt(
   t: TestContext,
   server: NodeTls | null,
@@ -51,12 +53,12 @@ async function attempt(
   return { result, accepted, refusals };
 }
 
-/** Where every address that begins with 127 is this machine's. */
+/** Only Linux treats all of 127.0.0.0/8 as local. */
 const onLinux = { skip: process.platform !== "linux" };
 const ours = testTls("authority");
 
 describe("TLS between nodes", () => {
-  it("lets in who shows a certificate of the same authority", async (t) => {
+  it("accepts a certificate from the same authority", async (t) => {
     const { result, accepted } = await attempt(t, ours, ours);
     assert.deepEqual([result, accepted], ["opened", [2]]);
   });
@@ -77,7 +79,7 @@ describe("TLS between nodes", () => {
     ["a node without TLS", ours, null, /^it does not speak TLS: a node needs SSL/],
     ["a node with TLS where there is none", null, ours, /^$/],
   ] as const) {
-    it(`refuses ${who}, in one line`, async (t) => {
+    it(`refuses ${who} with a one-line error`, async (t) => {
       const { result, accepted, refusals } = await attempt(t, server, client);
       assert.match(refusals.join(), told);
       assert.notEqual(result, "opened");
@@ -86,7 +88,7 @@ describe("TLS between nodes", () => {
     });
   }
 
-  it("says why, and says the same each time", async (t) => {
+  it("gives the same reason on every attempt", async (t) => {
     const stranger = testTls("authority", "stranger");
     const { result } = await attempt(t, ours, stranger);
     assert.match(result, /^[\w -]*certificate[\w -]*$/);
@@ -94,7 +96,7 @@ describe("TLS between nodes", () => {
     assert.match((await attempt(t, null, ours)).result, /version/);
   });
 
-  it("refuses a certificate for another host, unless that is not looked at", onLinux, async (t) => {
+  it("refuses a certificate for another host, unless host checks are off", onLinux, async (t) => {
     const { result, accepted } = await attempt(t, ours, ours, "127.0.0.2");
     assert.match(result, /127\.0\.0\.2 is not in the cert's list/);
     assert.deepEqual(accepted, []);
@@ -108,8 +110,8 @@ describe("TLS between nodes", () => {
   });
 });
 
-describe("certificates that name nodes", () => {
-  /** Node 1 listens, node 2 dials; each with what is in that file. */
+describe("certificates with node IDs", () => {
+  /** Node 2 dials node 1, each with the given certificate file. */
   async function meet(
     t: TestContext,
     listens: (nodes: Authority) => string,
@@ -129,7 +131,7 @@ describe("certificates that name nodes", () => {
   const nodeOf = (authority: Authority, nodeId: number): string =>
     authority.sign(`node-${nodeId}`, { uri: nodeUri(nodeId), hosts: [] });
 
-  it("let in the node that they name, wherever it is", async (t) => {
+  it("admit the named node from any host", async (t) => {
     const { result, accepted, refusals } = await meet(
       t,
       (nodes) => nodeOf(nodes, 1),
@@ -149,7 +151,7 @@ describe("certificates that name nodes", () => {
     ["a client's", (_, clients) => clients.sign("alice"), /has not signed .*for CN=alice/],
     ["a client's that names the node", (_, clients) => nodeOf(clients, 2), /has not signed/],
   ] as const satisfies [string, (nodes: Authority, clients: Authority) => string, RegExp][]) {
-    it(`refuse ${who}, and both sides say so`, async (t) => {
+    it(`refuse ${who}, with an error on both sides`, async (t) => {
       const { result, accepted, refusals } = await meet(t, (nodes) => nodeOf(nodes, 1), dials);
       assert.match(result, /certificate/);
       assert.deepEqual(accepted, []);
@@ -158,7 +160,7 @@ describe("certificates that name nodes", () => {
     });
   }
 
-  it("are looked at by who dials as well", async (t) => {
+  it("are checked by the dialer too", async (t) => {
     const { result } = await meet(
       t,
       (nodes) => nodeOf(nodes, 4),

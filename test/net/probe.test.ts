@@ -1,4 +1,4 @@
-// A node that has not answered is found soon after it can be reached again.
+// The probe detects an unreachable node soon after it becomes reachable again.
 
 import { strict as assert } from "node:assert";
 import { once } from "node:events";
@@ -9,7 +9,9 @@ import type { Outcome } from "../../protocol/src/base/outcome.ts";
 import { probe } from "../../src/net/probe.ts";
 import { freePorts } from "../support/node-cluster.ts";
 
-/** Takes no connection until the word is given: the kernel keeps one or two, and drops the packets of others. */
+/**
+ * Accepts nothing until it's signaled. The kernel queues a connection or two and drops the rest.
+ */
 const deafListener = `
   const { createServer } = require("node:net");
   const { parentPort, workerData } = require("node:worker_threads");
@@ -24,8 +26,8 @@ function reached(port: number): Promise<Outcome<null>> {
   return new Promise((resolve) => probe({ host: "127.0.0.1", port }, resolve));
 }
 
-describe("knocking at another node", () => {
-  it("finds one that could not be reached within a second of when it can", async (t) => {
+describe("probe", () => {
+  it("succeeds within a second after a node becomes reachable", async (t) => {
     const word = new Int32Array(new SharedArrayBuffer(4));
     const worker = new Worker(deafListener, { eval: true, workerData: word });
     t.after(() => worker.terminate());
@@ -35,7 +37,7 @@ describe("knocking at another node", () => {
     await new Promise((resolve) => setTimeout(resolve, 200));
     const startedMs = performance.now();
     const found = reached(port);
-    // The system's own next tries are 3 and 7 seconds after the first.
+    // The OS itself would retry 3 and 7 seconds after the first attempt.
     const stillDeaf = new Promise((resolve) => setTimeout(resolve, 3_500, "deaf"));
     const first = await Promise.race([found, stillDeaf]);
     if (first !== "deaf") return t.diagnostic("this system keeps connections that nobody takes");
@@ -47,7 +49,7 @@ describe("knocking at another node", () => {
     for (const socket of crowd) socket.destroy();
   });
 
-  it("hears at once that nobody listens", async () => {
+  it("fails immediately if nothing is listening", async () => {
     const [port] = await freePorts(1);
     const outcome = await reached(port!);
     assert.equal(!outcome.ok && outcome.fault, "ECONNREFUSED");

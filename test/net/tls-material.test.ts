@@ -1,5 +1,5 @@
-// Keys and certificates in every form that they are kept in. The stores were written by openssl 3 and by keytool of
-// Java 17.
+// Keys and certificates in all supported formats. The stores were created by OpenSSL 3 and Java
+// 17's keytool.
 
 import assert from "node:assert/strict";
 import { createPrivateKey } from "node:crypto";
@@ -26,8 +26,8 @@ function outcomeOf(settings: TlsSettings): string {
   return read.ok ? read.value.certificate.subject : read.detail;
 }
 
-describe("what a listener shows and believes", () => {
-  it("may stand in a PKCS#12 store", () => {
+describe("readTls", () => {
+  it("reads PKCS#12 stores", () => {
     const store = tlsSettings(stored("openssl-node.p12", "secret"));
     assert.equal(outcomeOf(store), "CN=node-1");
     const trusting = { ...store, authorities: stored("keytool-trust.p12", "changeit") };
@@ -36,7 +36,7 @@ describe("what a listener shows and believes", () => {
     assert.equal((read.value.context.ca as string[]).length, 1);
   });
 
-  it("may stand in the settings, in one line", () => {
+  it("reads single-line PEM from the settings", () => {
     const whole = readFileSync(
       join(import.meta.dirname, "certificates/authority-node.pem"),
       "utf8",
@@ -45,7 +45,7 @@ describe("what a listener shows and believes", () => {
     assert.equal(outcomeOf(tlsSettings(text)), "CN=gofka-test-node");
   });
 
-  it("may be locked", (t) => {
+  it("reads an encrypted key", (t) => {
     const directory = scratchDirectory(t);
     const own = readStore(stored("authority-node.pem"), null);
     const key = createPrivateKey(own.keys[0]!);
@@ -97,14 +97,14 @@ describe("what a listener shows and believes", () => {
     it(`refuses ${what}`, () => assert.match(outcomeOf(settings), line));
   }
 
-  it("refuses every store that is cut off, with a reason", () => {
+  it("rejects a store truncated at any length", () => {
     const whole = readFileSync(join(import.meta.dirname, "certificates/openssl-node.p12"));
     for (let length = 1; length < whole.length; length += 7) {
       assert.throws(() => readPkcs12(whole.subarray(0, length), "secret"), DerError);
     }
   });
 
-  it("is doubted when its time is over, or has not come", (t) => {
+  it("warns about an expired or not yet valid certificate", (t) => {
     const file = new Authority(scratchDirectory(t)).sign("node", { days: 1 });
     const settings = tlsSettings({ file, password: null });
     const doubtAt = (ms: number) => {

@@ -1,4 +1,4 @@
-// Handshakes that come to nothing: each ends, is told of, and costs nobody else anything.
+// Failed handshakes are closed and reported, and don't affect other connections.
 
 import { strict as assert } from "node:assert";
 import { once } from "node:events";
@@ -33,7 +33,7 @@ async function guarded(
   const read = readTls(settings, Date.now());
   assert.ok(read.ok);
   const refusals: string[] = [];
-  /** Their ports. */
+  /** Remote ports of the refused connections. */
   const refused: number[] = [];
   const renewals: string[] = [];
   const events = {
@@ -59,13 +59,13 @@ async function guarded(
   return { authority, port, refusals, refused, renewals, letIn: () => letIn };
 }
 
-/** Says so much of a handshake, or something else. */
+/** Connects and sends raw bytes. */
 function say(port: number, bytes: Uint8Array): Socket {
   const socket = connect(port, "127.0.0.1", () => socket.write(bytes));
   return socket.on("error", () => {}).resume();
 }
 
-/** What a client begins with. */
+/** Captures a real ClientHello. */
 async function hello(): Promise<Buffer> {
   const { createServer } = await import("node:net");
   const server = createServer().listen(0, "127.0.0.1");
@@ -79,7 +79,7 @@ async function hello(): Promise<Buffer> {
 }
 
 describe("a TLS handshake", () => {
-  it("that is not ended in time ends its connection", async (t) => {
+  it("is closed if it doesn't finish in time", async (t) => {
     const { port, refusals, letIn } = await guarded(t, "none", 100);
     const whole = await hello();
     const begun = [new Uint8Array(0), whole.subarray(0, 50), whole].map((each) => say(port, each));
@@ -91,7 +91,7 @@ describe("a TLS handshake", () => {
     assert.equal(letIn(), 0);
   });
 
-  it("that is begun twice, or is longer than any, ends at once", async (t) => {
+  it("is closed immediately if its hello is repeated or oversized", async (t) => {
     const { port, refusals, letIn } = await guarded(t, "none");
     const whole = await hello();
     const tooLong = Buffer.from(whole);
@@ -109,7 +109,7 @@ describe("a TLS handshake", () => {
   ] as const) {
     for (const clientAuth of ["requested", "required"] as const)
       for (const maxVersion of ["TLSv1.2", "TLSv1.3"] as const)
-        it(`with a ${clientAuth} certificate that ${what} is refused, and says whose it is (${maxVersion})`, async (t) => {
+        it(`with a ${clientAuth} certificate that ${what} is refused, naming the subject (${maxVersion})`, async (t) => {
           const { authority, port, refusals, refused, letIn } = await guarded(t, clientAuth);
           const own = authority.sign("alice", { days }, "alice.pem", nowMs);
           const { readFileSync } = await import("node:fs");
@@ -128,7 +128,7 @@ describe("a TLS handshake", () => {
   }
 });
 
-/** Connects twice. Whether the second connection took up the session of the first. */
+/** Connects twice, and returns whether the second connection resumed the first one's session. */
 async function resumes(
   port: number,
   maxVersion: "TLSv1.2" | "TLSv1.3",
@@ -141,7 +141,7 @@ async function resumes(
   let session: Buffer | undefined;
   first.on("session", (latest: Buffer) => (session = latest));
   await once(first, "secureConnect");
-  // With TLS 1.3 sessions come behind the handshake, and before anything that the server says then.
+  // In TLS 1.3, session tickets arrive after the handshake and before any other server data.
   first.end();
   await once(first, "close");
   const second = connectTls({ ...dial, ...(session && { session }) });
@@ -167,9 +167,9 @@ for (const whose of ["client", "node"] as const) {
   });
 }
 
-it("a certificate that begins a moment later is used from then on", async (t) => {
+it("starts using a replaced certificate once it becomes valid", async (t) => {
   const { authority, renewals } = await guarded(t, "none");
-  // What is signed is good for a day before.
+  // The test authority backdates certificates by a day.
   authority.sign("node", {}, "node.pem", Date.now() + DAY_MS + 4_000);
   await until("it is taken", () => renewals.includes("taken"));
   assert.match(renewals[0]!, /not valid until/);

@@ -1,4 +1,4 @@
-// A source of keys that is down for a weekend fills nobody's log.
+// A key server that's down for days must not flood the log.
 
 import { strict as assert } from "node:assert";
 import { once } from "node:events";
@@ -7,7 +7,7 @@ import type { AddressInfo } from "node:net";
 import { it } from "node:test";
 import { TokenKeyFollower } from "../../src/net/token-keys.ts";
 
-it("a source that gives no keys is told of once for each reason", async (t) => {
+it("reports each distinct failure of the key server once", async (t) => {
   const statuses = [503, 503, 503, 500, 200, 500];
   const server = createServer((_, response) => {
     response.statusCode = statuses.shift() ?? 200;
@@ -39,7 +39,7 @@ it("a source that gives no keys is told of once for each reason", async (t) => {
   ]);
 });
 
-it("a source whose answer has no end is let go", async (t) => {
+it("aborts an endless response from the key server", async (t) => {
   const server = createServer((_, response) => {
     const more = (): void => void (response.destroyed || response.write(" ".repeat(65_536), more));
     more();

@@ -1,4 +1,4 @@
-// Time that does not pass while a worker stands still.
+// The clock that stops while a worker is paused.
 
 import assert from "node:assert/strict";
 import { describe, it } from "node:test";
@@ -9,14 +9,14 @@ import { FakeClock } from "../support/fake-ports.ts";
 class Machine extends FakeClock {
   readonly awake = new AwakeClock(this);
 
-  /** What has fallen due meanwhile fires afterwards. */
+  /** Timers that become due during the pause fire afterward. */
   standStill(forMs: number): void {
     this.nowMs += forMs;
   }
 }
 
-describe("the clock of a worker", () => {
-  it("is that of the machine while the worker runs, busy or not", () => {
+describe("AwakeClock", () => {
+  it("follows the machine's clock while the worker runs, busy or idle", () => {
     const machine = new Machine();
     const { awake } = machine;
     const startedMs = awake.monotonicMs();
@@ -31,7 +31,7 @@ describe("the clock of a worker", () => {
   });
 
   for (const standsMs of [1_500, 10_000, 86_400_000]) {
-    it(`leaves a deadline what was left of it before ${standsMs} ms of standing still`, () => {
+    it(`preserves a timer's remaining time across a pause of ${standsMs} ms`, () => {
       const machine = new Machine();
       const { awake } = machine;
       let isOver = false;
@@ -51,7 +51,7 @@ describe("the clock of a worker", () => {
     });
   }
 
-  it("lets what was about to fall due wait until workers have read what has arrived", () => {
+  it("delays a timer that's due right after a pause, so that messages are read first", () => {
     const machine = new Machine();
     let isOver = false;
     machine.awake.startTimer(4_001, () => {
@@ -65,7 +65,7 @@ describe("the clock of a worker", () => {
     assert.ok(isOver);
   });
 
-  it("comes to every deadline though the worker stands still again and again", () => {
+  it("fires every timer despite repeated pauses", () => {
     const machine = new Machine();
     let fired = 0;
     for (let i = 0; i < 10; i++) machine.awake.startTimer(1_000 + i, () => void (fired += 1));
@@ -76,7 +76,7 @@ describe("the clock of a worker", () => {
     assert.equal(fired, 10);
   });
 
-  it("counts as a standstill what is long enough for others to take the node's place", () => {
+  it("counts pauses that are long enough for another node to take over", () => {
     const machine = new Machine();
     const { awake } = machine;
     awake.startTimer(60_000, () => {});
@@ -88,7 +88,7 @@ describe("the clock of a worker", () => {
     assert.equal(awake.standstills(), 1);
   });
 
-  it("ticks only while somebody waits for it", () => {
+  it("ticks only while a timer is running", () => {
     const machine = new Machine();
     const { awake } = machine;
     const timers = [1, 2, 3].map((delayMs) => awake.startTimer(delayMs * 1_000, () => {}));

@@ -34,7 +34,7 @@ const asker: ActorKind<AskerProtocol, string[]> = {
   mailbox: { messagesMax: 100, bytesMax: 100 },
 };
 
-test("a call that is not answered in time wakes its asker, though nothing else happens", () => {
+test("a timed-out call wakes its caller on an otherwise idle worker", () => {
   const lines: string[] = [];
   const harness = new ActorHarness({ kinds: [asker], puppets: [["silent", "0"]] });
   harness.spawn(asker, "0", lines);

@@ -1,4 +1,4 @@
-// Calls that wait for their answers: each is settled once, whatever comes late.
+// Each pending call is settled exactly once, whatever arrives late.
 
 import assert from "node:assert/strict";
 import { describe, it } from "node:test";
@@ -26,7 +26,7 @@ class Desk {
 }
 
 describe("pending calls", () => {
-  it("are settled by their answer, or by their deadline, and never by both", () => {
+  it("are settled by a reply or a timeout, never both", () => {
     const desk = new Desk();
     const answered = desk.ask("one");
     const late = desk.ask("two");
@@ -37,7 +37,7 @@ describe("pending calls", () => {
     assert.equal(desk.calls.size, 0);
   });
 
-  it("do not take a late answer to the one before for their own", () => {
+  it("ignore a late reply to the previous call in the same slot", () => {
     const desk = new Desk();
     const before = desk.ask("before");
     desk.clock.advance(200);
@@ -48,7 +48,7 @@ describe("pending calls", () => {
     assert.deepEqual(desk.heard, ["before: timeout", "after: yes"]);
   });
 
-  it("do not take an answer to an earlier incarnation of their worker for their own", () => {
+  it("ignore a reply to an earlier incarnation of the worker", () => {
     const before = new Desk(7).ask("before");
     const desk = new Desk(8);
     desk.ask("after");
@@ -56,7 +56,7 @@ describe("pending calls", () => {
     assert.deepEqual(desk.heard, []);
   });
 
-  it("end with the worker that was asked, and with no other", () => {
+  it("fail only when the callee's worker goes down", () => {
     const desk = new Desk(2 ** 32 - 1);
     desk.ask("one", { worker: 1 });
     const two = desk.ask("two", { worker: 2 });

@@ -89,8 +89,8 @@ function newWriter() {
   return { write, drain, events, recycled };
 }
 
-describe("buffers of what was written", () => {
-  it("go back to the disk when everything has left, and not before", () => {
+describe("written buffers", () => {
+  it("are recycled only after everything has been sent", () => {
     const { write, drain, recycled } = newWriter();
     const first = new Uint8Array(100_000);
     const second = new Uint8Array(100_000);
@@ -103,7 +103,7 @@ describe("buffers of what was written", () => {
     assert.equal(recycled.length, 2, "each once");
   });
 
-  it("stay where they are when they are small, or the connection ends first", () => {
+  it("aren't recycled if they're small or the connection closes first", () => {
     const { write, drain, events, recycled } = newWriter();
     write(new Uint8Array(1_000));
     drain();

@@ -5,7 +5,7 @@ import { Deadlines } from "../../src/runtime/deadlines.ts";
 import { FakeClock } from "../support/fake-ports.ts";
 
 describe("deadlines", () => {
-  it("expire late at most, never early, once, unless stopped", () => {
+  it("expire once and never early, unless stopped", () => {
     fc.assert(
       fc.property(
         fc.array(fc.tuple(fc.integer({ min: 0, max: 70_000 }), fc.boolean()), { maxLength: 60 }),
@@ -35,14 +35,14 @@ describe("deadlines", () => {
     );
   });
 
-  it("need one clock timer for any number of equal lengths", () => {
+  it("share one clock timer", () => {
     const clock = new FakeClock();
     const deadlines = new Deadlines(clock);
     for (let i = 0; i < 1_000; i++) deadlines.start(30_000, () => {});
     assert.equal(clock.timerCount, 1);
   });
 
-  it("may start another from an expiry", () => {
+  it("can be started from an expiry callback", () => {
     const clock = new FakeClock();
     const deadlines = new Deadlines(clock);
     const heard: number[] = [];

@@ -6,7 +6,7 @@ import { decodeEnvelope, encodeEnvelope } from "../../src/runtime/envelope.ts";
 
 const tell = (args: unknown): WorkerMessage => ["tell", "partition", "t-0", "produce", args];
 
-/** What a MessagePort does to an envelope. */
+/** Simulates sending an envelope through a MessagePort. */
 function carry(messages: WorkerMessage[], given = new Set<ArrayBuffer>()): WorkerMessage[] {
   const { head, blobs, transfer } = encodeEnvelope(messages, given);
   return decodeEnvelope(structuredClone({ head, blobs }, { transfer: [...transfer] }));
@@ -34,7 +34,7 @@ describe("envelope", () => {
       fc.property(fc.array(value, { maxLength: 5 }), (values) => {
         const messages = values.map(tell);
         const back = carry(messages);
-        // -0 is the one number that msgpack's integers do not keep.
+        // Compare as JSON, because msgpack encodes -0 as 0.
         assert.deepEqual(JSON.stringify(back), JSON.stringify(messages));
       }),
     );
@@ -51,14 +51,14 @@ describe("envelope", () => {
     assert.equal(frame.byteLength, 1_000);
   });
 
-  it("moves a buffer that was given away", () => {
+  it("transfers a buffer that was given away", () => {
     const frame = new Uint8Array(1_000).fill(7);
     const back = carry([tell({ batch: frame.subarray(10) })], new Set([frame.buffer]));
     assert.equal(frame.byteLength, 0, "the sender's view is empty after the move");
     assert.equal((back[0]?.[4] as { batch: Uint8Array }).batch.byteLength, 990);
   });
 
-  it("copies a buffer given away that two blobs of the envelope point at", () => {
+  it("copies a given-away buffer if two blobs refer to it", () => {
     const frame = new Uint8Array(1_000).fill(7);
     const messages = [tell({ batch: frame.subarray(0, 10) }), tell({ batch: frame.subarray(10) })];
     const back = carry(messages, new Set([frame.buffer]));

@@ -1,5 +1,5 @@
-// What an actor notes in its outbox is carried out in the order noted, also where a routine that was
-// begun in the same turn notes something at once.
+// Outbox notes are executed in order, even if a routine started in the same turn adds notes
+// immediately.
 
 import assert from "node:assert/strict";
 import { describe, it } from "node:test";
@@ -74,7 +74,7 @@ class Noter implements Handlers<NoterProtocol> {
     this.#tell("by the first routine");
   }
 
-  /** The disk answers at once, so all of it is one turn. */
+  /** The disk replies synchronously, so this all runs in one turn. */
   *#readAndTell(): Routine<void> {
     this.#tell("by the second routine");
     yield* disk("size", { path: "any" });
@@ -82,7 +82,7 @@ class Noter implements Handlers<NoterProtocol> {
   }
 }
 
-/** What the actor hears when it is sent one message. */
+/** Sends the actor one message, and returns the messages that it then receives. */
 function heardAfter(message: keyof NoterProtocol): readonly string[] {
   const heard: string[] = [];
   const kind: ActorKind<NoterProtocol, null> = {
@@ -100,8 +100,8 @@ function heardAfter(message: keyof NoterProtocol): readonly string[] {
   return heard;
 }
 
-describe("notes of a turn", () => {
-  it("are carried out before those of a routine that the turn began", () => {
+describe("a turn's notes", () => {
+  it("run before those of a routine that the turn started", () => {
     assert.deepEqual(heardAfter("tellBehindRoutine"), [
       "by the turn",
       "by the routine",
@@ -110,11 +110,11 @@ describe("notes of a turn", () => {
     ]);
   });
 
-  it("start a timer before the routine stops it", () => {
+  it("start a timer before the turn's routine stops it", () => {
     assert.deepEqual(heardAfter("startTimerBehindRoutine"), []);
   });
 
-  it("come before those of routines begun by routines", () => {
+  it("run before those of nested routines", () => {
     assert.deepEqual(heardAfter("runRoutineInRoutine"), [
       "by the turn",
       "by the first routine",

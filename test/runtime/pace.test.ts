@@ -1,10 +1,10 @@
-// Long work gives way about every millisecond, however many steps that are.
+// Long work yields about once per millisecond, however many steps that takes.
 
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { Pace } from "../../src/runtime/pace.ts";
 
-/** How many steps each turn has, when a step takes so long and so much time passes between two turns. */
+/** Returns the steps per turn, given the time per step and the time between turns. */
 function turns(stepMs: number, betweenMs: number, count: number): readonly number[] {
   let nowMs = 1_000;
   const pace = new Pace({ monotonicMs: () => nowMs });
@@ -19,11 +19,11 @@ function turns(stepMs: number, betweenMs: number, count: number): readonly numbe
   return found;
 }
 
-test("quick steps are many, slow ones few, and what others take does not count", () => {
+test("fits more fast steps than slow ones in a turn, and ignores time between turns", () => {
   for (const steps of turns(0.01, 50, 5)) assert.ok(steps >= 100 && steps < 150, `${steps}`);
   for (const steps of turns(0.1, 50, 5)) assert.ok(steps < 32, `${steps}`);
 });
 
-test("where no time passes within a turn, it ends all the same", () => {
+test("ends a turn even if no time passes", () => {
   for (const steps of turns(0, 0, 3)) assert.ok(steps <= 2_000, `${steps}`);
 });

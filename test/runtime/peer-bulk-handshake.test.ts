@@ -1,4 +1,5 @@
-// Who is let in by the bulk lane where clients come in, and that clients do not notice it.
+// The bulk lane's handshake on the client port: which peers are accepted, and that clients are
+// unaffected.
 
 import assert from "node:assert/strict";
 import { describe, test } from "node:test";
@@ -22,7 +23,7 @@ function dial(from: PeerWorker, nodeId: number): void {
   from.command({ do: "dial", lane: "bulk", nodeId, address });
 }
 
-/** Somebody on another machine who has a connection to where node 1 has its clients. */
+/** Connects to node 1's client port from another machine. */
 function visitor({ scheduler, network, machines, until }: World) {
   const life = new Life(scheduler, "visitor");
   const sockets = new SimSockets(life, new SimMachine(network, "desk"), machines);
@@ -44,8 +45,8 @@ function visitor({ scheduler, network, machines, until }: World) {
 
 const text = (words: string): Uint8Array => new TextEncoder().encode(words);
 
-describe("the door that clients and other nodes share", () => {
-  test("gives clients every byte, however like a node they begin", () => {
+describe("a port shared by clients and nodes", () => {
+  test("passes on every byte from a client that starts like a node", () => {
     for (const words of ["G", "GET / HTTP/1.1", "GofkaBk", "GofkaBk0 and more", "\0\0\0\x10rest"]) {
       for (let seed = 1; seed <= 5; seed++) {
         const world = setUp(seed);
@@ -65,7 +66,7 @@ describe("the door that clients and other nodes share", () => {
     }
   });
 
-  test("ends a connection that does not say in time, or not truly, who it is", () => {
+  test("closes a connection whose hello is late or invalid", () => {
     const hello = {
       clusterId: "cluster",
       nodeId: 2,
@@ -97,7 +98,7 @@ describe("the door that clients and other nodes share", () => {
     }
   });
 
-  test("ends one that says it byte by byte", () => {
+  test("closes a connection that trickles its hello byte by byte", () => {
     const world = setUp(4);
     world.start(1);
     const { say, isClosed } = visitor(world);
@@ -110,7 +111,7 @@ describe("the door that clients and other nodes share", () => {
     }
   });
 
-  test("lets another node in, which is no client from then on", () => {
+  test("accepts another node, and stops counting it as a client", () => {
     const { start, until } = setUp(5);
     const [a, b] = [start(1), start(2)];
     dial(a, 2);
@@ -121,7 +122,7 @@ describe("the door that clients and other nodes share", () => {
     assert.equal(count(b, "client said"), 0);
   });
 
-  test("lets another node in though clients are turned away, and those at once", () => {
+  test("accepts a node while rejecting clients, which are closed immediately", () => {
     const world = setUp(8);
     const [a, b] = [world.start(2), world.start(1)];
     b.talker.isFull = true;
@@ -135,19 +136,19 @@ describe("the door that clients and other nodes share", () => {
       assert.ok(world.scheduler.nowMs() - before < (chunks[0]?.length === 4 ? 100 : 1_500));
     }
     assert.equal(count(b, "client said"), 0);
-    // Of a crowd that says nothing only some are waited for.
+    // Only a limited number of silent connections are kept waiting.
     const crowd = Array.from({ length: 40 }, () => visitor(world));
     world.scheduler.runFor(100);
     assert.ok(crowd.filter(({ isClosed }) => !isClosed()).length <= 16);
     world.until("all are gone", () => crowd.every(({ isClosed }) => isClosed()));
   });
 
-  test("ends the streams of a run that is over, and takes the next one", () => {
+  test("closes the streams of a replaced incarnation, and accepts its successor", () => {
     const { start, until, scheduler } = setUp(6);
     const [a, b] = [start(1), start(2)];
     dial(a, 2);
     until("there", () => count(a, "bulk opened") === 1);
-    // Another process of the same number is registered, while the first still runs.
+    // Register another process with the same node ID while the first is still running.
     const successor = start(2, "cluster", "elsewhere");
     until("the old one is let go", () => count(a, "bulk closed") === 1);
     dial(b, 1);
@@ -157,7 +158,7 @@ describe("the door that clients and other nodes share", () => {
     until("the new one is there", () => count(a, "bulk opened") === 2);
   });
 
-  test("is dialled with pauses where an earlier release ends such connections", () => {
+  test("is redialed with backoff if an earlier release closes the connection", () => {
     const world = setUp(7);
     const { start, scheduler, network, machines, runs } = world;
     const node = start(1);
@@ -186,7 +187,7 @@ describe("the door that clients and other nodes share", () => {
   });
 });
 
-test("a dialled node answers with the worker of the same index, where its workers share a port", () => {
+test("a dial reaches the worker with the same index when workers share a port", () => {
   let shared = 0;
   for (let seed = 1; seed <= 20; seed++) {
     const { start, until, machines } = setUp(seed);
@@ -211,8 +212,8 @@ test("a dialled node answers with the worker of the same index, where its worker
   assert.ok(shared > 5);
 });
 
-describe("nodes that could not reach each other", () => {
-  test("speak on both lanes within 2 s of when they can, however long it was", () => {
+describe("nodes after a network partition", () => {
+  test("reconnect on both lanes within 2 s, however long it lasted", () => {
     for (let seed = 1; seed <= 40; seed++) {
       const { start, until, network, scheduler } = setUp(seed);
       const prng = scheduler.stream("cuts");

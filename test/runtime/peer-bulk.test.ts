@@ -1,5 +1,5 @@
-// The bulk lane between nodes, over the simulated network: every worker has ends of its own, nothing is
-// lost without its sender hearing so, and what fills it holds up nobody on the control lane.
+// The bulk lane on the simulated network. Each worker has its own streams, every loss is reported
+// to the sender, and a full stream doesn't block the control lane.
 
 import assert from "node:assert/strict";
 import { describe, test } from "node:test";
@@ -29,7 +29,7 @@ function sendBulk(from: PeerWorker, nodeId: number, message: unknown, workerInde
 const events = (worker: PeerWorker, event: string) =>
   worker.heard.filter((each) => each.event === event);
 
-/** Two nodes, the second with two workers, and a stream of the lane from the first to its worker 1. */
+/** Starts two nodes, the second with two workers, and opens a bulk stream to its worker 1. */
 function joined(seed: number) {
   const world = setUp(seed);
   const a = world.start(1);
@@ -41,7 +41,7 @@ function joined(seed: number) {
 }
 
 describe("the bulk lane", () => {
-  test("has a stream from each worker to the worker that is meant, both ways", () => {
+  test("connects each worker to the requested worker, in both directions", () => {
     const { a, b0, b1, until, scheduler, start } = joined(1);
     const other = start(1, "cluster", "node-1", null, 1);
     dialBulk(other, 2, 1);
@@ -62,7 +62,7 @@ describe("the bulk lane", () => {
     assert.deepEqual(a.messages(), [], "nor has the control lane");
   });
 
-  test("is one stream for a pair of workers, though both dial", () => {
+  test("keeps one stream per pair of workers when both dial", () => {
     for (let seed = 1; seed <= 20; seed++) {
       const { connections, start, until, scheduler } = setUp(seed);
       const [a, b] = [start(1), start(2)];
@@ -77,14 +77,14 @@ describe("the bulk lane", () => {
     }
   });
 
-  test("says when it is full and when there is room, and loses nothing in between", () => {
+  test("reports full and drained, and loses nothing in between", () => {
     for (let seed = 1; seed <= 3; seed++) {
       const { a, b1, network, until } = joined(seed);
       network.cut(a.machine, b1.machine);
       let sent = 0;
       const one = (): unknown => ({ number: sent++, bytes: new Uint8Array(MIB / 10) });
       for (; events(a, "bulk full").length === 0; sendBulk(a, 2, one())) assert.ok(sent < 1_000);
-      // Some do not heed it at once.
+      // A sender may not stop immediately.
       for (let more = 0; more < 20; more++) sendBulk(a, 2, one());
       assert.equal(events(a, "bulk drained").length, 0);
       network.mend(a.machine, b1.machine);
@@ -103,7 +103,7 @@ describe("the bulk lane", () => {
     }
   });
 
-  test("is ended, and its sender told, when more waits than may", () => {
+  test("closes the stream and notifies the sender when its queue overflows", () => {
     const { a, b1, network, until } = joined(2);
     network.cut(a.machine, b1.machine);
     for (let sent = 0; events(a, "bulk closed").length === 0; sent++) {
@@ -120,7 +120,7 @@ describe("the bulk lane", () => {
     until("heard", () => b1.messages("bulk message").at(-1) === "anew");
   });
 
-  test("that is full holds up nobody on the control lane", () => {
+  test("doesn't block the control lane when it's full", () => {
     const { a, b0, b1, network, until } = joined(3);
     network.cut(a.machine, b1.machine);
     while (events(a, "bulk full").length === 0) sendBulk(a, 2, new Uint8Array(MIB));
@@ -130,7 +130,7 @@ describe("the bulk lane", () => {
     assert.equal(events(a, "bulk drained").length, 0);
   });
 
-  test("comes back after a stream is torn or a worker has died, and says that it was gone", () => {
+  test("reports a broken stream or dead worker, and reconnects", () => {
     const { a, b1, connections, until, start } = joined(4);
     connections()[0]!.tear(5);
     until("told", () => events(a, "bulk closed").length === 1);
@@ -143,7 +143,7 @@ describe("the bulk lane", () => {
     until("heard", () => again.messages("bulk message").length === 1);
   });
 
-  test("says nothing more of a stream when another one has taken its place", () => {
+  test("delivers nothing from a stream that has been replaced", () => {
     let replaced = 0;
     for (let seed = 1; seed <= 100; seed++) {
       const { start, scheduler } = setUp(seed);
@@ -170,7 +170,7 @@ describe("the bulk lane", () => {
     assert.ok(replaced > 10, `${replaced} streams gave way to another`);
   });
 
-  test("carries as many blobs as a message may have", () => {
+  test("carries a message with 65,000 blobs", () => {
     const { a, b1, until } = joined(7);
     const blobs = Array.from({ length: 65_000 }, (_, number) => Uint8Array.of(number));
     sendBulk(a, 2, blobs);
@@ -178,7 +178,7 @@ describe("the bulk lane", () => {
     assert.deepEqual(b1.messages("bulk message"), [blobs]);
   });
 
-  test("is not opened for who was forgotten while it was dialled", () => {
+  test("doesn't open a stream to a node that was forgotten while dialing", () => {
     for (const lane of ["bulk", "control"] as const) {
       const { start, scheduler } = setUp(6);
       const [a, b] = [start(1), start(2)];
@@ -198,7 +198,7 @@ describe("the bulk lane", () => {
     }
   });
 
-  test("is not taken to a worker that is not meant", () => {
+  test("rejects a stream to the wrong worker", () => {
     const { a, b0, scheduler } = joined(5);
     dialBulk(a, 2, 7, 0);
     scheduler.runFor(3000);

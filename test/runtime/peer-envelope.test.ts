@@ -1,12 +1,12 @@
-// Messages between nodes as bytes: what goes in comes out, and nothing that comes from outside makes
-// more of itself than it has bytes.
+// Messages between nodes round-trip, and untrusted bytes can't cause allocations beyond their own
+// size.
 
 import assert from "node:assert/strict";
 import { describe, test } from "node:test";
 import fc from "fast-check";
 import { decodePeerMessage, encodePeerMessage } from "../../src/runtime/peers/message-codec.ts";
 
-/** A message whose head is these bytes, with `blobs` empty blobs. */
+/** Builds a message with this head and `blobs` empty blobs. */
 function withHead(head: readonly number[], blobs = 0): Uint8Array {
   const bytes = new Uint8Array(8 + 4 * blobs + head.length);
   const view = new DataView(bytes.buffer);
@@ -37,7 +37,7 @@ const plain = fc.letrec((tie) => ({
 })).value;
 
 describe("a message to another node", () => {
-  test("comes out as it went in", () => {
+  test("round-trips", () => {
     const property = fc.property(plain, (value) => {
       const decoded = decodePeerMessage(encodePeerMessage(value));
       assert.ok(decoded.ok, JSON.stringify(decoded));
@@ -46,7 +46,7 @@ describe("a message to another node", () => {
     fc.assert(property);
   });
 
-  test("is refused when it is cut short or goes on, never half read", () => {
+  test("is rejected if it's truncated or has trailing bytes", () => {
     const bytes = encodePeerMessage({
       a: [1, "two"],
       b: Uint8Array.of(1, 2, 3),
@@ -56,7 +56,7 @@ describe("a message to another node", () => {
     refused(Uint8Array.of(...bytes, 0));
   });
 
-  test("is refused when it is nested too deep", () => {
+  test("is rejected if it's nested too deeply", () => {
     assert.match(refused(withHead([...Array.from({ length: 10_000 }, () => 0x91), 0])), /nested/);
     assert.match(
       refused(withHead([...Array.from({ length: 10_000 }, () => 0x81), 0])),
@@ -68,7 +68,7 @@ describe("a message to another node", () => {
     refused(encodePeerMessage([value]));
   });
 
-  test("is refused when it declares more than it has bytes for", () => {
+  test("is rejected if it declares more data than it contains", () => {
     assert.match(refused(withHead([0xdd, 0xff, 0xff, 0xff, 0xff])), /within/);
     assert.match(refused(withHead([0xdf, 0x7f, 0xff, 0xff, 0xff, 0])), /within/);
     assert.match(refused(withHead([0xdb, 0x40, 0, 0, 0])), /within/);
@@ -78,7 +78,7 @@ describe("a message to another node", () => {
     refused(giant);
   });
 
-  test("holds no extensions but blobs, and no blob that is not there", () => {
+  test("is rejected if it has an unknown extension or refers to a missing blob", () => {
     refused(withHead([0xd4, 0x74, 0, 1]));
     refused(withHead([0xc7, 2, 0x10, 0, 0]));
     refused(withHead([0xd6, 0xff, 0, 0, 0, 1]));
@@ -86,7 +86,7 @@ describe("a message to another node", () => {
     refused(withHead([0xc1]));
   });
 
-  test("whatever the bytes are, they are read or refused", () => {
+  test("is decoded or rejected for arbitrary bytes, without throwing", () => {
     fc.assert(
       fc.property(fc.uint8Array({ maxLength: 300 }), (bytes) => void decodePeerMessage(bytes)),
     );

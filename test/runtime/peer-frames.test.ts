@@ -8,7 +8,7 @@ import { freshBuffers } from "../support/fake-ports.ts";
 
 const SIZES = [1, 3, 200, 4096, 4097, 70_000];
 
-/** What comes of it when it arrives in pieces of any length. */
+/** Feeds the bytes to the reader in random chunks, and returns the frames. */
 function readInPieces(reader: FrameReader, wire: Uint8Array, prng: Prng): Framed[] {
   const framed: Framed[] = [];
   for (let at = 0; at < wire.length;) {
@@ -19,8 +19,8 @@ function readInPieces(reader: FrameReader, wire: Uint8Array, prng: Prng): Framed
   return framed;
 }
 
-describe("frames of the bulk lane", () => {
-  test("come out as they went in, however they are cut", () => {
+describe("bulk lane frames", () => {
+  test("round-trip across arbitrary chunk boundaries", () => {
     for (let seed = 1; seed <= 50; seed++) {
       const prng = new Prng(seed);
       const messages = Array.from({ length: 10 }, () =>
@@ -43,7 +43,7 @@ describe("frames of the bulk lane", () => {
     }
   });
 
-  test("leave with large parts as they are, and small ones together", () => {
+  test("join small parts and leave large ones uncopied", () => {
     const [small, large] = [new Uint8Array(10), new Uint8Array(100_000)];
     const chunks = frameOf([small, small, large, small]);
     assert.deepEqual(
@@ -53,7 +53,7 @@ describe("frames of the bulk lane", () => {
     assert.equal(chunks[1], large);
   });
 
-  test("are refused by their length, before there is a buffer for them", () => {
+  test("are rejected by length before a buffer is allocated", () => {
     const taken: number[] = [];
     const take = (length: number) => {
       taken.push(length);

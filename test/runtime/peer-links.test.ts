@@ -1,12 +1,12 @@
-// The streams between workers of different nodes, over the simulated network: who has one, what becomes of
-// it, and what is said on it.
+// Control streams between nodes on the simulated network: opening, reconnecting, refusing and
+// messaging.
 
 import assert from "node:assert/strict";
 import { describe, test } from "node:test";
 import { PORT, setUp } from "../support/peer-workers.ts";
 
 describe("streams to other nodes", () => {
-  test("go to whoever answers where only the address is known, once, and not to oneself", () => {
+  test("connect once to whichever node is at an address, but not to this node itself", () => {
     const { scheduler, peers, start, until } = setUp(5);
     const [a, b] = [start(1, "cluster", "node-1", "disk"), start(2)];
     const dialUnknown = (as: number, machine: string): void =>
@@ -19,7 +19,7 @@ describe("streams to other nodes", () => {
     dialUnknown(-1, "node-2");
     dialUnknown(-2, "node-1");
     until("it has found the node", () => a.streams(2) === 1 && b.streams(1) === 1);
-    // Later it is known by its number as well.
+    // Now dial the same node by its ID too.
     a.dial(2);
     scheduler.runFor(10_000);
     assert.equal(peers.streams.size, 2, "the two ends of one stream");
@@ -35,7 +35,7 @@ describe("streams to other nodes", () => {
     assert.equal(peers.streams.size, 2);
   });
 
-  test("are one for each pair, though both dial, and carry messages both ways in order", () => {
+  test("are merged when both sides dial, and carry messages in order both ways", () => {
     for (let seed = 1; seed <= 20; seed++) {
       const { scheduler, peers, start, until } = setUp(seed);
       const [a, b] = [start(1), start(2)];
@@ -60,7 +60,7 @@ describe("streams to other nodes", () => {
     }
   });
 
-  test("are opened anew when the other node dies and comes back", () => {
+  test("reopen when the other node restarts", () => {
     const { scheduler, start, until } = setUp(3);
     const a = start(1);
     a.dial(2);
@@ -74,14 +74,14 @@ describe("streams to other nodes", () => {
       b.kill();
       until("gone", () => a.streams(2) === 0);
     }
-    // Why there is none is told once, not at every attempt.
+    // A connection failure is logged once, not on every attempt.
     assert.ok(
       a.logged.filter((event) => event === "no connection to node").length <= 8,
       a.logged.join(),
     );
   });
 
-  test("are not opened to a node that is forgotten", () => {
+  test("aren't reopened to a forgotten node", () => {
     const { scheduler, start, until } = setUp(4);
     const [a, b] = [start(1), start(2)];
     a.dial(2);
@@ -93,7 +93,7 @@ describe("streams to other nodes", () => {
     assert.equal(b.streams(1), 0);
   });
 
-  test("are refused to another cluster and to a node of another number", () => {
+  test("are refused for the wrong cluster or the wrong node ID", () => {
     const { scheduler, start } = setUp(5);
     const [a, stranger] = [start(1), start(2, "another cluster")];
     const c = start(3);
@@ -104,7 +104,7 @@ describe("streams to other nodes", () => {
     assert.ok(a.logged.includes("another node has this address"));
   });
 
-  test("are refused to a second node of the same number, and the first is left in peace", () => {
+  test("are refused for a duplicate node ID, without disturbing the first node", () => {
     const { scheduler, start, until } = setUp(9);
     const [a, b] = [start(1), start(2)];
     a.dial(2);
@@ -125,7 +125,7 @@ describe("streams to other nodes", () => {
     until("heard", () => b.messages().length === 1);
   });
 
-  test("end when something is said that makes no sense, and come back", () => {
+  test("close on an invalid message, and reopen", () => {
     const { peers, start, until } = setUp(6);
     const [a, b] = [start(1), start(2)];
     a.dial(2);
@@ -140,7 +140,7 @@ describe("streams to other nodes", () => {
     until("heard", () => b.messages().length === 1);
   });
 
-  test("lose what is more than a node keeps up with, and nothing piles up", () => {
+  test("drop messages for a slow node instead of queuing them", () => {
     const { network, start, until } = setUp(7);
     const [a, b] = [start(1), start(2)];
     a.dial(2);
@@ -156,7 +156,7 @@ describe("streams to other nodes", () => {
     });
   });
 
-  test("end with the actor that owns them", () => {
+  test("close when their owning actor stops", () => {
     const { peers, start, until } = setUp(8);
     const [a, b] = [start(1), start(2)];
     a.dial(2);

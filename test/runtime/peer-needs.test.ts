@@ -1,4 +1,4 @@
-// Several actors of a worker speak to the same node on one stream: it is kept as long as one of them needs it.
+// Several actors share one stream to a node. It stays open as long as any of them needs it.
 
 import assert from "node:assert/strict";
 import { test } from "node:test";
@@ -16,7 +16,7 @@ const speaker = {
   mailbox: { messagesMax: 100, bytesMax: 1_000 },
 };
 
-test("a node is dialled until all who need it have forgotten it", () => {
+test("keeps dialing a node until every actor has forgotten it", () => {
   const attempts: ConnectionEvents[] = [];
   const harness = new ActorHarness({
     kinds: [speaker],
@@ -33,7 +33,7 @@ test("a node is dialled until all who need it have forgotten it", () => {
   say("a", { do: "joinBulk", hello, runs });
 
   const address = { host: "node-2", port: 9092 };
-  /** Whether another attempt follows when one has failed. */
+  /** Fails the current attempt, and returns whether another one follows. */
   const isTried = (): boolean => {
     const before = attempts.length;
     attempts.at(-1)!.closed(failure("ECONNREFUSED", "nobody there"));

@@ -1,4 +1,4 @@
-// Faults that pass, on a worker's disk: who waits for them, and who is told.
+// Which disk faults are retried, and which are reported.
 
 import assert from "node:assert/strict";
 import { describe, it } from "node:test";
@@ -27,7 +27,7 @@ const requests: { readonly [K in DiskOperation]: Extract<DiskRequest, { operatio
 const operations = Object.keys(requests) as DiskOperation[];
 const takesRoom = new Set<DiskOperation>(["create", "write", "makeDirectory"]);
 
-/** A disk that has one fault for everybody, or none. */
+/** A disk that fails every operation while `fault` is set. */
 class Desk {
   fault: FaultCode | undefined;
   readonly carriedOut: DiskOperation[] = [];
@@ -47,7 +47,7 @@ class Desk {
     this.disk = retryingDisk({ disk: { submit }, clock: this.clock, log });
   }
 
-  /** Tells how it stands with the operation. */
+  /** Submits an operation, and returns a function that reports its state. */
   submit(operation: DiskOperation): () => "waits" | "done" | FaultCode {
     let answer: Outcome<unknown> | undefined;
     const outcome = this.disk.submit(requests[operation], (late) => {
@@ -62,7 +62,7 @@ class Desk {
 for (const answers of ["on the spot", "later"] as const) {
   describe(`a disk that answers ${answers}`, () => {
     for (const fault of ["EMFILE", "EAGAIN"] as const) {
-      it(`tells nobody of ${fault}, however long it lasts`, () => {
+      it(`retries ${fault} indefinitely`, () => {
         for (const operation of operations) {
           const desk = new Desk(answers);
           desk.fault = fault;
@@ -79,7 +79,7 @@ for (const answers of ["on the spot", "later"] as const) {
       });
     }
 
-    it("tells of a full disk at once who wants to put more on it, and others after some seconds", () => {
+    it("reports ENOSPC at once if the operation needs space, and otherwise after 10 s", () => {
       for (const operation of operations) {
         const desk = new Desk(answers);
         desk.fault = "ENOSPC";
@@ -91,7 +91,7 @@ for (const answers of ["on the spot", "later"] as const) {
       }
     });
 
-    it("tells of all else at once", () => {
+    it("reports other faults immediately", () => {
       const desk = new Desk(answers);
       desk.fault = "EIO";
       const asked = desk.submit("datasync");
@@ -99,7 +99,7 @@ for (const answers of ["on the spot", "later"] as const) {
       assert.equal(asked(), "EIO");
     });
 
-    it("keeps the order of what concerns one file or its directory", () => {
+    it("keeps the order of operations on a file and its directory", () => {
       const desk = new Desk(answers);
       desk.fault = "EMFILE";
       const first = desk.submit("write");

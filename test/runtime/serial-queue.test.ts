@@ -3,7 +3,7 @@ import { test } from "node:test";
 import { SerialQueue } from "../../src/runtime/serial-queue.ts";
 import type { Effect, Routine } from "../../src/runtime/routine.ts";
 
-/** Runs a lane's routine by hand: `step` answers the effect it waits for. */
+/** Runs a queue's routine manually. `step` resumes it once. */
 function laneByHand() {
   const routines: Routine<void>[] = [];
   const queue = new SerialQueue({ run: (routine: Routine<never>) => void routines.push(routine) });
@@ -13,7 +13,7 @@ function laneByHand() {
 
 const pause: Effect = { effect: "sleep", delayMs: 1 };
 
-test("jobs run one at a time in the order they entered", () => {
+test("runs jobs one at a time, in order", () => {
   const { queue, routines, step } = laneByHand();
   const log: string[] = [];
   for (const name of ["a", "b"]) {
@@ -34,7 +34,7 @@ test("jobs run one at a time in the order they entered", () => {
   assert.equal(queue.isBusy, false);
 });
 
-test("a job may enter another; an idle lane starts anew", () => {
+test("lets a job add another, and restarts after going idle", () => {
   const { queue, routines, step } = laneByHand();
   const log: string[] = [];
   queue.enter(function* () {

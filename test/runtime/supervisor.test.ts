@@ -60,7 +60,7 @@ describe("supervisor", () => {
     assert.equal(starts(), 3);
   });
 
-  it("starts a worker anew after an exception, again after a quiet minute", () => {
+  it("restarts a worker after an exception, and again a minute later", () => {
     const { heard, die, clock } = startedSupervisor(2);
     die(1, "escaped");
     clock.advance(60_000);
@@ -68,7 +68,7 @@ describe("supervisor", () => {
     assert.deepEqual(heard, ["started", "restarted 1", "restarted 1"]);
   });
 
-  it("ends the node on a second death within a minute", () => {
+  it("stops the node on a second death within a minute", () => {
     const { heard, die, clock } = startedSupervisor(2);
     die(1, "escaped");
     clock.advance(59_000);
@@ -77,35 +77,35 @@ describe("supervisor", () => {
   });
 
   for (const kind of ["assertion", "crashed"] as const) {
-    it(`ends the node at once when a worker ends by ${kind}`, () => {
+    it(`stops the node immediately when a worker ends with ${kind}`, () => {
       const { heard, die } = startedSupervisor(1);
       die(0, kind);
       assert.match(heard.at(-1) ?? "", /^failed: /);
     });
   }
 
-  it("stops every worker, then frees the threads, and restarts none", () => {
+  it("stops all workers without restarting them, then frees the threads", () => {
     const { heard, supervisor, starts } = startedSupervisor(3);
     supervisor.stop(100)(() => heard.push("stopped"));
     assert.deepEqual(heard, ["started", "closed", "stopped"]);
     assert.equal(starts(), 3);
   });
 
-  it("says that all are started though one has died before it was ready", () => {
+  it("completes startup even if a worker dies before it's ready", () => {
     const { heard, die, starts } = newSupervisor(2);
     die(1, "crashed");
     assert.deepEqual(heard, ["failed: worker 1 crashed: why", "started"]);
     assert.equal(starts(), 2);
   });
 
-  it("starts no worker anew that could be of no use", () => {
+  it("doesn't restart a worker if mayRestart returns false", () => {
     const { heard, die, starts } = startedSupervisor(2, false);
     die(0, "escaped");
     assert.deepEqual(heard, ["started", "failed: worker 0 died: why"]);
     assert.equal(starts(), 2);
   });
 
-  it("tells of the end of the node once, in one fatal line", () => {
+  it("reports a node failure once, with one fatal log line", () => {
     const { heard, logged, die, runningWorker } = startedSupervisor(3);
     die(1, "assertion");
     die(2, "crashed");
@@ -114,7 +114,7 @@ describe("supervisor", () => {
     assert.deepEqual(logged, ["fatal"]);
   });
 
-  it("answers for a worker that is down", () => {
+  it("fails a request to a worker that is down", () => {
     const { supervisor, die } = startedSupervisor(2);
     die(1, "crashed");
     supervisor.request(

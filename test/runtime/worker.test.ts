@@ -142,7 +142,7 @@ function askOutside(worker: Worker, key: string, kind: string, args: unknown, ti
 }
 
 describe("worker", () => {
-  it("answers a call on the same worker by reference", () => {
+  it("passes a call on the same worker by reference", () => {
     const { first } = newWorkers(1);
     const bytes = new Uint8Array([1, 2]);
     const answer = askOutside(first, "0", "echo", { text: "hello", bytes });
@@ -150,7 +150,7 @@ describe("worker", () => {
     assert.equal((answer.outcome.value as { bytes: Uint8Array }).bytes, bytes);
   });
 
-  it("carries a call to another worker and back in one post each way", () => {
+  it("sends a call to another worker and its reply in one envelope each", () => {
     const { first, links } = newWorkers(2);
     const answer = askOutside(first, "1", "echo", { text: "far", bytes: new Uint8Array([9]) });
     links.deliver();
@@ -158,7 +158,7 @@ describe("worker", () => {
     assert.equal(links.posts, 2);
   });
 
-  it("forgets that a buffer was given away when it has stayed", () => {
+  it("doesn't later transfer a given-away buffer that stayed on the worker", () => {
     const { first, links } = newWorkers(2);
     const bytes = new Uint8Array(100);
     askOutside(first, "0", "echo", { text: "stays", bytes, gives: true });
@@ -167,7 +167,7 @@ describe("worker", () => {
     assert.equal(bytes.length, 100, "a copy has left");
   });
 
-  it("settles a call by its deadline, and ignores the late answer", () => {
+  it("times out a call and ignores the late reply", () => {
     const { first, clock } = newWorkers(1);
     const answer = askOutside(first, "0", "hold", {}, 50);
     clock.advance(49);
@@ -177,7 +177,7 @@ describe("worker", () => {
     assert.equal((answer.outcome as unknown as { fault: string }).fault, "timeout");
   });
 
-  it("goes on behind those it gave way to, and rests once where there were any", () => {
+  it("resumes giveWay after pending work, and rests only if there was any", () => {
     const { first, clock } = newWorkers(1);
     let went = 0;
     const giveWay = (restMs: number, comesIn: boolean): void => {
@@ -197,13 +197,13 @@ describe("worker", () => {
     assert.equal(went, 4, "once is enough");
   });
 
-  it("says that nobody lives at an address", () => {
+  it("fails a call to an unknown actor with noSuchActor", () => {
     const { first } = newWorkers(1);
     const answer = askOutside(first, "7", "echo", { text: "?" });
     assert.equal((answer.outcome as { fault: string }).fault, "noSuchActor");
   });
 
-  it("refuses a call to a full mailbox at once, by messages and by bytes", () => {
+  it("rejects a call to a mailbox that's full by count or by bytes", () => {
     const { first } = newWorkers(1);
     const answers: { outcome: Outcome<unknown> | undefined }[] = [];
     first.enter(() => {
@@ -215,14 +215,14 @@ describe("worker", () => {
     assert.equal((heavy.outcome as { fault: string }).fault, "mailboxFull");
   });
 
-  it("runs a routine over asks to several workers and keeps their order", () => {
+  it("returns the outcomes of concurrent calls to several workers in order", () => {
     const { first, links } = newWorkers(3);
     const answer = askOutside(first, "0", "askMany", { keys: ["2", "0", "1", "5"] });
     links.deliver();
     assert.deepEqual(answer.outcome, success(["2", "0", "1", "noSuchActor"]));
   });
 
-  it("goes on in the same turn when the disk answers at once, later when it answers late", () => {
+  it("continues a routine in the same turn if the disk replies synchronously, otherwise later", () => {
     let late: ((outcome: Outcome<unknown>) => void) | undefined;
     const { first } = newWorkers(1, {
       submit: (request, done) => {
@@ -239,7 +239,7 @@ describe("worker", () => {
     assert.deepEqual(answer.outcome, success(13));
   });
 
-  it("remembers a signal fired before anyone waits, and gives up in time", () => {
+  it("remembers a signal fired before the wait, and times out otherwise", () => {
     const { first, clock } = newWorkers(1);
     first.enter(() => first.router.tell(echoRef("0"), "release", {}));
     assert.deepEqual(
@@ -252,7 +252,7 @@ describe("worker", () => {
     assert.deepEqual(second.outcome, success(false));
   });
 
-  it("fires a named timer once, and the newest of one name only", () => {
+  it("fires only the latest timer with a given name, once", () => {
     const { first, clock } = newWorkers(1);
     heard.length = 0;
     first.enter(() => {
@@ -268,7 +268,7 @@ describe("worker", () => {
     ["assert", "assertion"],
     ["routine", "escaped"],
   ] as const) {
-    it(`ends when an exception leaves an actor (${how}), having done nothing of that turn`, () => {
+    it(`ends without executing the turn's outbox when an actor throws (${how})`, () => {
       const logged: LoggedEvent[] = [];
       const { first, ends, clock } = newWorkers(1, {
         logged,
@@ -288,7 +288,7 @@ describe("worker", () => {
     });
   }
 
-  it("tells who waits for a worker that went down", () => {
+  it("fails pending and new calls to a worker that went down", () => {
     const { first, links } = newWorkers(2);
     const waiting = askOutside(first, "1", "hold", {});
     links.deliver();

@@ -1,5 +1,5 @@
-// Compaction of a log with transactions: what was aborted goes at once, and a marker when nothing is left of what it
-// ended and nobody can have missed it (KAFKA-8351, KIP-534).
+// Compacting a log with transactions. Aborted records are removed right away, and a marker only
+// once its records are gone and its delete horizon has passed (KAFKA-8351, KIP-534).
 
 import assert from "node:assert/strict";
 import { describe, it } from "node:test";
@@ -45,7 +45,7 @@ class Desk extends LogDesk {
     this.driver.run(this.log.append(bytes, batchInfoAt(bytes), this.nowMs));
   }
 
-  /** Compaction never looks at the active segment. */
+  /** Rolls the log, since compaction skips the active segment. */
   roll(afterMs = 2_000): void {
     this.nowMs += afterMs;
     this.driver.run(this.log.rollIfDue(this.nowMs));
@@ -55,7 +55,7 @@ class Desk extends LogDesk {
     this.driver.run(compact(this.log, this.nowMs, { deleteRetentionMs: HORIZON_MS }));
   }
 
-  /** Base offsets: of markers with a star, of headers without records in parentheses. */
+  /** The batches' base offsets. Markers have a star, and empty batches are in parentheses. */
   get layout(): string {
     const batches = this.driver.run(batchesOf(this.log));
     return batches
@@ -66,7 +66,7 @@ class Desk extends LogDesk {
       .join(" ");
   }
 
-  /** Of a `read_committed` consumer, offset and value of each record. */
+  /** Returns the offset and value of each record that a `read_committed` consumer sees. */
   committed(maxBytes = 1e6): string[] {
     const end = this.log.lastStableOffset(this.log.logEndOffset);
     const records: string[] = [];
@@ -81,7 +81,7 @@ class Desk extends LogDesk {
     return records;
   }
 
-  /** What can be made again from the batches is made again from them. */
+  /** Deletes the derived files and reopens the log, which rebuilds them from the batches. */
   startAnew(): void {
     this.driver.run(this.log.sync());
     for (const name of this.names().filter((each) => /\.(snapshot|txnindex)$/.test(each))) {
@@ -92,7 +92,7 @@ class Desk extends LogDesk {
 }
 
 describe("compaction of transactions", () => {
-  it("drops aborted records, which make none before them superfluous", () => {
+  it("removes aborted records without letting them supersede earlier ones", () => {
     const desk = new Desk();
     desk.put(1, { a: "kept", b: "old" });
     desk.end(1, true);
@@ -102,12 +102,12 @@ describe("compaction of transactions", () => {
     desk.end(1, true);
     desk.roll();
     desk.compact();
-    // The last batch of a producer that is still heard of stays for its sequence.
+    // An active producer's last batch stays, to preserve its sequence number.
     assert.equal(desk.layout, "0 2* (3) 4* 5 6*");
     assert.deepEqual(desk.committed(), ["0 kept", "5 new"]);
   });
 
-  it("keeps a marker until nothing is left of its transaction, over many segments", () => {
+  it("keeps a marker until its transaction's records are gone, across many segments", () => {
     const desk = new Desk();
     desk.put(1, { a: "1" });
     desk.roll();
@@ -117,13 +117,13 @@ describe("compaction of transactions", () => {
     desk.end(1, true);
     desk.roll(EXPIRY_MS);
     desk.compact();
-    // The records of the aborted one are gone; the marker has been seen with them.
+    // This pass removed the aborted records, so it still keeps their marker.
     assert.equal(desk.layout, "0 2* 3*");
     desk.put(3, { b: "1" });
     desk.end(3, true);
     desk.roll();
     desk.compact();
-    // From now on readers have time to come past it.
+    // The marker's delete horizon starts now, which gives readers time to pass it.
     assert.equal(desk.layout, "0 2* 3* 4 5*");
     desk.put(3, { b: "2" });
     desk.end(3, true);
@@ -135,7 +135,7 @@ describe("compaction of transactions", () => {
     assert.deepEqual(desk.committed(), ["0 1", "6 2"]);
   });
 
-  it("of any kind leaves read_committed readers the last committed record of each key", () => {
+  it("keeps the last committed record of each key in random histories", () => {
     for (let seed = 1; seed <= 60; seed++) {
       const prng = new Prng(seed, "transactions");
       const desk = new Desk();
@@ -148,7 +148,7 @@ describe("compaction of transactions", () => {
           const isCommit = prng.chance(0.5);
           desk.end(producerId, isCommit);
           open.delete(producerId);
-          // In the order of the log, which is that of the writes and not of the commits.
+          // The latest record is determined by write order, not commit order.
           if (isCommit) for (const [key, line] of mine) takeLatest(committed, key, line);
         } else {
           const key = `k${prng.below(5)}`;

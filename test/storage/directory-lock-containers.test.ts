@@ -1,5 +1,5 @@
-// The lock of a data directory between containers, and between Gofka and Apache Kafka. Containers are
-// namespaces of the kernel here, which only root may make.
+// The data directory lock across containers, and between Gofka and Apache Kafka. The containers are
+// kernel namespaces, which require root.
 
 import { strict as assert } from "node:assert";
 import { execFileSync, spawn } from "node:child_process";
@@ -12,7 +12,7 @@ import { LOCK_FILE, lockDirectory } from "../../src/storage/directory-lock/direc
 import { isRoot, locker, lockerInContainer } from "../support/locker.ts";
 import { scratchDirectory } from "../support/scratch.ts";
 
-/** As Java's FileChannel.tryLock() does it for Kafka: a POSIX lock on all of the file. */
+/** Takes a POSIX lock on the whole file, like Kafka's FileChannel.tryLock(). */
 const LIKE_KAFKA = `
 import fcntl, sys, time
 file = open(sys.argv[1], "a")
@@ -40,8 +40,8 @@ async function kafkaOn(t: TestContext, directory: string): Promise<number> {
   return child.pid!;
 }
 
-describe("the lock of a data directory beside Kafka", { skip: !hasPython() }, () => {
-  it("is refused while Kafka runs there, whose file stays as it is", async (t) => {
+describe("data directory lock with Kafka", { skip: !hasPython() }, () => {
+  it("is refused while Kafka holds it, and leaves Kafka's file untouched", async (t) => {
     const directory = scratchDirectory(t);
     const pid = await kafkaOn(t, directory);
     const fileNow = () => {
@@ -56,7 +56,7 @@ describe("the lock of a data directory beside Kafka", { skip: !hasPython() }, ()
     assert.deepEqual(fileNow(), before);
   });
 
-  it("keeps a Kafka away that is started later", async (t) => {
+  it("keeps out a Kafka that starts later", async (t) => {
     const directory = scratchDirectory(t);
     const outcome = await lockDirectory(directory);
     assert.ok(outcome.ok);
@@ -68,7 +68,7 @@ describe("the lock of a data directory beside Kafka", { skip: !hasPython() }, ()
     await kafkaOn(t, directory);
   });
 
-  it("is refused in another container than Kafka's", { skip: !isRoot }, async (t) => {
+  it("is refused while Kafka holds it in another container", { skip: !isRoot }, async (t) => {
     const directory = scratchDirectory(t);
     await kafkaOn(t, directory);
     const gofka = lockerInContainer(t, "beside-kafka", directory);
@@ -76,8 +76,8 @@ describe("the lock of a data directory beside Kafka", { skip: !hasPython() }, ()
   });
 });
 
-describe("the lock of a data directory between containers", { skip: !isRoot }, () => {
-  it("is refused to the second one, however long the path is", async (t) => {
+describe("data directory lock across containers", { skip: !isRoot }, () => {
+  it("is refused to a second container, even with a long path", async (t) => {
     const directory = join(scratchDirectory(t), "d".repeat(150));
     const first = lockerInContainer(t, "first", directory);
     assert.equal(await first.said(), "held");
@@ -85,7 +85,7 @@ describe("the lock of a data directory between containers", { skip: !isRoot }, (
     assert.match(await second.said(), /is in use by process 1 on first$/);
   });
 
-  it("falls at once with a container that was killed", async (t) => {
+  it("is released immediately when its container is killed", async (t) => {
     const directory = scratchDirectory(t);
     const first = lockerInContainer(t, "first", directory);
     assert.equal(await first.said(), "held");
@@ -97,15 +97,15 @@ describe("the lock of a data directory between containers", { skip: !isRoot }, (
   });
 });
 
-// SQLite opens no such long path, so there the kernel gives no lock, as on some network file systems.
-describe("a data directory that the kernel does not lock", () => {
+// SQLite can't open such a long path, so there's no kernel lock, as on some network file systems.
+describe("data directory without a kernel lock", () => {
   const tooLong = (t: TestContext): string => {
     const directory = join(scratchDirectory(t), ...Array<string>(5).fill("d".repeat(100)));
     mkdirSync(directory, { recursive: true });
     return directory;
   };
 
-  it("is refused where the owner can be seen, and free when that one was killed", async (t) => {
+  it("is refused while a visible owner runs, and is free once it's killed", async (t) => {
     const directory = tooLong(t);
     const first = locker(t, directory);
     assert.equal(await first.said(), "held");
@@ -115,7 +115,7 @@ describe("a data directory that the kernel does not lock", () => {
   });
 
   it(
-    "goes to the next when its owner stands still, and that one hears of it",
+    "is taken over from a paused owner, which is then notified",
     { skip: !isRoot },
     async (t) => {
       const directory = tooLong(t);

@@ -1,4 +1,4 @@
-// The lock of a data directory, on the file system of the machine that runs the tests.
+// The data directory lock, on the real file system.
 
 import { strict as assert } from "node:assert";
 import { spawn } from "node:child_process";
@@ -36,7 +36,7 @@ async function refusal(directory: string, fault: FaultCode = "refused"): Promise
   return outcome.detail;
 }
 
-/** A process that locks the directory and is then killed, or keeps it. */
+/** Starts another process that locks the directory. */
 async function otherProcess(t: TestContext, directory: string) {
   const other = locker(t, directory);
   assert.equal(await other.said(), "held");
@@ -45,8 +45,8 @@ async function otherProcess(t: TestContext, directory: string) {
 
 const onLinux = process.platform === "linux";
 
-describe("the lock of a data directory", () => {
-  it("makes the directory, is held by one, and is free again after its release", async (t) => {
+describe("data directory lock", () => {
+  it("creates the directory, is exclusive, and can be taken again after release", async (t) => {
     const directory = join(scratchDirectory(t), "a/b");
     const lock = await locked(t, directory);
     assert.equal(
@@ -59,7 +59,7 @@ describe("the lock of a data directory", () => {
     await locked(t, directory);
   });
 
-  it("leaves the file that Kafka would leave where there is data", async (t) => {
+  it("leaves an empty .lock in a directory with data, as Kafka does", async (t) => {
     const directory = scratchDirectory(t);
     const lock = await locked(t, directory);
     writeFileSync(join(directory, "meta.properties"), "");
@@ -68,19 +68,19 @@ describe("the lock of a data directory", () => {
     assert.equal(statSync(join(directory, LOCK_FILE)).size, 0);
   });
 
-  it("is not fooled by another name for the directory", { skip: !onLinux }, async (t) => {
+  it("recognizes the directory under a different path", { skip: !onLinux }, async (t) => {
     const directory = scratchDirectory(t);
     await locked(t, directory);
     assert.match(await refusal(join(directory, "..", directory.split("/").at(-1)!)), /in use/);
   });
 
-  it("holds in a directory whose path is too long for a socket", async (t) => {
+  it("works when the path is too long for a socket", async (t) => {
     const directory = join(scratchDirectory(t), "d".repeat(120));
     await locked(t, directory);
     assert.match(await refusal(directory), /in use/);
   });
 
-  it("names the process that holds it, and falls with it however it ends", async (t) => {
+  it("names the owning process, and is released when that process is killed", async (t) => {
     const directory = scratchDirectory(t);
     const child = await otherProcess(t, directory);
     assert.match(await refusal(directory), new RegExp(`in use by process ${child.pid}$`));
@@ -90,9 +90,9 @@ describe("the lock of a data directory", () => {
     await locked(t, directory);
   });
 
-  it("falls with a killed process that nobody has asked about", { skip: !onLinux }, async (t) => {
+  it("is released when the owner is a zombie process", { skip: !onLinux }, async (t) => {
     const directory = scratchDirectory(t);
-    // What takes the shell's place has children that it knows nothing of: they stay in the table.
+    // `sleep` replaces the shell and never reaps its child, which becomes a zombie.
     const script = '"$0" --input-type=module -e "$1" & exec sleep 600';
     const words = ["-c", script, process.execPath, lockingProgram(directory)];
     const child = spawn("/bin/sh", words, {
@@ -103,7 +103,7 @@ describe("the lock of a data directory", () => {
     assert.equal(said.toString(), "held\n");
     const [, holder] = /by process (\d+)$/.exec(await refusal(directory)) ?? [];
     process.kill(Number(holder), "SIGKILL");
-    // Its threads end one by one, and the last one's end gives its sockets back.
+    // The zombie's files stay open until its last thread exits.
     const hasEnded = (): boolean =>
       /^State:\s+Z/m.test(readFileSync(`/proc/${holder}/status`, "utf8")) &&
       readdirSync(`/proc/${holder}/task`).length === 1;
@@ -111,7 +111,7 @@ describe("the lock of a data directory", () => {
     await locked(t, directory);
   });
 
-  it("does not hold for a copy of a directory that is in use", async (t) => {
+  it("doesn't apply to a copy of a locked directory", async (t) => {
     const scratch = scratchDirectory(t);
     const directory = join(scratch, "original");
     await locked(t, directory);
@@ -122,14 +122,14 @@ describe("the lock of a data directory", () => {
     assert.match(await refusal(directory), /in use/);
   });
 
-  it("does not heed an older version on a machine that had this disk before", async (t) => {
+  it("ignores an older version's lock from another machine", async (t) => {
     const directory = scratchDirectory(t);
     const holder = { pid: 42, host: "elsewhere", bootId: "x", startTime: "1", directory: "1-2" };
     writeFileSync(join(directory, LOCK_FILE), JSON.stringify(holder));
     await locked(t, directory);
   });
 
-  it("is refused where an older version runs, which says so in its file", async (t) => {
+  it("is refused while an older version named in .lock is running", async (t) => {
     const directory = scratchDirectory(t);
     const child = await otherProcess(t, scratchDirectory(t));
     const { dev, ino } = statSync(directory, { bigint: true });
@@ -141,7 +141,7 @@ describe("the lock of a data directory", () => {
     assert.equal(readFileSync(join(directory, LOCK_FILE), "utf8"), text);
   });
 
-  it("starts on a full disk, where it cannot say who it is", { skip: !isRoot }, async (t) => {
+  it("succeeds on a full disk, where the owner file can't be written", { skip: !isRoot }, async (t) => {
     const directory = smallDisk(t);
     assert.throws(() => writeFileSync(join(directory, "all"), new Uint8Array(2 ** 20)), /ENOSPC/);
     await locked(t, directory);
@@ -149,7 +149,7 @@ describe("the lock of a data directory", () => {
   });
 
   it(
-    "does not heed a process of an earlier start of the machine",
+    "ignores a lock from before the last reboot",
     { skip: !onLinux },
     async (t) => {
       const directory = scratchDirectory(t);
@@ -160,30 +160,30 @@ describe("the lock of a data directory", () => {
   );
 
   for (const text of ["", "not json", "null", "{}", '{"pid":-1,"worker":"h","bootId":"b"}']) {
-    it(`does not heed a lock file that says ${JSON.stringify(text)}`, async (t) => {
+    it(`ignores a lock file that contains ${JSON.stringify(text)}`, async (t) => {
       const directory = scratchDirectory(t);
       writeFileSync(join(directory, LOCK_FILE), text);
       await locked(t, directory);
     });
   }
 
-  it("holds where the path is too long for a socket", async (t) => {
+  it("refuses a second lock when the path is too long for a socket", async (t) => {
     const directory = join(scratchDirectory(t), "d".repeat(120));
     await locked(t, directory);
     assert.match(await refusal(directory), /in use/);
   });
 
-  // A node of several directories goes on without one that cannot be used; one in use it must not take.
-  it("says of what is not a directory that it cannot be used, in one sentence", async (t) => {
+  // The fault code matters: a node can run without an unusable directory, but not with one in use.
+  it("fails with a one-line EIO if the path isn't a directory", async (t) => {
     const file = join(scratchDirectory(t), "file");
     writeFileSync(file, "");
     assert.match(await refusal(file, "EIO"), /^cannot use the data directory .*\/file: .+$/);
     assert.match(await refusal(join(file, "below"), "EIO"), /^cannot use the data directory .+$/);
   });
 
-  it("says the same of a directory that it cannot write its file to", async (t) => {
+  it("fails with EIO if the lock file can't be written", async (t) => {
     const directory = scratchDirectory(t);
-    // Root may write everywhere, but nobody opens a directory as a file.
+    // Root ignores permissions, but even root can't open a directory as a file.
     mkdirSync(join(directory, LOCK_FILE));
     assert.match(await refusal(directory, "EIO"), /^cannot write to the data directory .+$/);
   });

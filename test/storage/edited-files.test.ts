@@ -1,4 +1,4 @@
-// The small files of a data directory after somebody has had them in an editor.
+// Reading a data directory's text files after they've been changed in an editor.
 
 import { strict as assert } from "node:assert";
 import { describe, it } from "node:test";

@@ -1,5 +1,5 @@
-// The file formats of a data directory: what is written is read back, and any bytes at all come out as
-// a value or as "corrupt".
+// A data directory's file formats: they round-trip, and arbitrary bytes decode to a value or
+// "corrupt".
 
 import assert from "node:assert/strict";
 import { describe, it } from "node:test";
@@ -75,7 +75,7 @@ const samples: Readonly<Record<string, Uint8Array>> = {
   metadata: encodePartitionMetadata({ topicId: "FFFFFFFFFFFFFFFFFFFFFA" }),
 };
 
-/** Any bytes, and real files with a few bytes changed, cut off or added. */
+/** Generates random bytes, and real files with a few bytes changed, removed or added. */
 const anyFile = (sample: Uint8Array) =>
   fc.oneof(
     fc.uint8Array({ maxLength: 200 }),
@@ -93,7 +93,7 @@ const anyFile = (sample: Uint8Array) =>
   );
 
 describe("text files", () => {
-  it("has Kafka's own words", () => {
+  it("match Kafka's output exactly", () => {
     const checkpoint = encodeOffsetCheckpoint([
       { topic: "a", partition: 0, offset: 5 },
       { topic: "b.c", partition: 12, offset: 0 },
@@ -112,7 +112,7 @@ describe("text files", () => {
     ]);
   });
 
-  it("reads what Kafka writes", () => {
+  it("decode Kafka's output", () => {
     const text =
       "#\n#Thu Jan 01 00:00:00 UTC 1970\ncluster.id=x-Y_z\nversion=1\nnode.id=3\ndirectory.id=wTzBc3cCRsKYxGDyVF0GTg\n";
     const properties = valueOf(decodeMetaProperties(bytesOf(text)));
@@ -126,7 +126,7 @@ describe("text files", () => {
     assert.equal(valueOf(decodeCleanShutdown(bytesOf(""))).brokerEpoch, -1);
   });
 
-  it("says what is wrong", () => {
+  it("name the problem in an invalid file", () => {
     for (const [text, word] of [
       ["", "empty"],
       ["node.id=1\n", "version"],
@@ -140,13 +140,13 @@ describe("text files", () => {
     for (const text of ["", "0\n", "0\n2\n0 0\n", "0\n1\n0 0\n1 1\n", "1\n0\n", "0\n1\nx y\n"]) {
       assert.ok(!decodeLeaderEpochs(bytesOf(text)).ok, text);
     }
-    // Epochs that do not ascend.
+    // The epochs aren't ascending.
     for (const text of ["0\n2\n1 0\n0 5\n", "0\n2\n1 5\n2 5\n"]) {
       assert.ok(!decodeLeaderEpochs(bytesOf(text)).ok, text);
     }
   });
 
-  it("reads back what it has written", () => {
+  it("round-trip", () => {
     const topics = fc.stringMatching(/^[a-zA-Z0-9._-]{1,40}$/);
     const entry = fc.record({ topic: topics, partition: fc.nat(1e6), offset: offsets });
     fc.assert(
@@ -161,7 +161,7 @@ describe("text files", () => {
     );
   });
 
-  it("takes any bytes for a value or for corrupt", () => {
+  it("decode arbitrary bytes to a value or a corrupt fault", () => {
     const decoders = {
       cleanShutdown: decodeCleanShutdown,
       epochs: decodeLeaderEpochs,
@@ -182,7 +182,7 @@ describe("text files", () => {
 });
 
 describe("producer snapshot", () => {
-  it("reads back what it has written", () => {
+  it("round-trips", () => {
     fc.assert(
       fc.property(producerEntries, (entries) => {
         const decoded = valueOf(decodeProducerSnapshot(encodeProducerSnapshot(entries)));
@@ -191,7 +191,7 @@ describe("producer snapshot", () => {
     );
   });
 
-  it("knows a changed or cut one by its checksum", () => {
+  it("detects a changed or truncated file by its checksum", () => {
     const entry = {
       producerId: 1,
       producerEpoch: 2,
@@ -225,7 +225,7 @@ const steps = fc.array(
 );
 
 describe("offset index", () => {
-  it("finds what a linear search finds, also after being cut", () => {
+  it("agrees with a linear search, also after truncation", () => {
     fc.assert(
       fc.property(steps, fc.nat(1e6), fc.array(fc.nat(120_000)), (entries, base, questions) => {
         const index = new OffsetIndex(base);
@@ -253,7 +253,7 @@ describe("offset index", () => {
     );
   });
 
-  it("reads back its file, without the zeros Kafka pads it with", () => {
+  it("round-trips and ignores Kafka's zero padding", () => {
     fc.assert(
       fc.property(steps, fc.nat(1e9), fc.nat(10), (entries, base, zeros) => {
         const index = new OffsetIndex(base);
@@ -270,7 +270,7 @@ describe("offset index", () => {
     );
   });
 
-  it("takes any bytes for an index that ascends, or for none", () => {
+  it("decodes arbitrary bytes to an ascending index or null", () => {
     fc.assert(
       fc.property(fc.uint8Array({ maxLength: 64 }), (bytes) => {
         const index = decodeOffsetIndex(5, bytes, 1000);
@@ -285,7 +285,7 @@ describe("offset index", () => {
 });
 
 describe("time index", () => {
-  it("finds what a linear search finds, and reads back its file", () => {
+  it("agrees with a linear search, and round-trips", () => {
     fc.assert(
       fc.property(steps, fc.nat(1e6), fc.array(fc.nat(1_000_000)), (entries, base, questions) => {
         const index = new TimeIndex(base);
@@ -293,7 +293,7 @@ describe("time index", () => {
         let [offset, timestamp] = [base, 0];
         for (const [on, later] of entries) {
           offset += on;
-          // Now and then time stands still or goes back: no entry.
+          // A timestamp that doesn't increase adds no entry.
           timestamp += later % 3 === 0 ? -later : later;
           if (timestamp <= index.lastTimestamp) {
             index.append(timestamp, offset);
@@ -314,7 +314,7 @@ describe("time index", () => {
     );
   });
 
-  it("takes any bytes for an index that ascends, or for none", () => {
+  it("decodes arbitrary bytes to an ascending index or null", () => {
     fc.assert(
       fc.property(fc.uint8Array({ maxLength: 96 }), (bytes) => {
         const index = decodeTimeIndex(5, bytes);
@@ -329,7 +329,7 @@ describe("time index", () => {
 });
 
 describe("file names", () => {
-  it("has twenty digits, and is read back", () => {
+  it("have a 20-digit offset that can be parsed back", () => {
     assert.equal(offsetFileName(42, ".log"), "00000000000000000042.log");
     assert.equal(offsetOfFileName("00000000000000000042.log", ".log"), 42);
     for (const name of ["42.log", "00000000000000000042.log.deleted", "x", ""]) {

@@ -1,4 +1,4 @@
-// A disk under a lease: what is done while the lease is good, in doubt, and lost.
+// Disk operations while the directory's lease is good, in doubt, and lost.
 
 import { strict as assert } from "node:assert";
 import { describe, it } from "node:test";
@@ -30,11 +30,11 @@ function setUp() {
 }
 
 describe("a disk under a lease", () => {
-  it("waits while the lease is in doubt, and then does all in the order asked for", async () => {
+  it("holds operations while the lease is in doubt, then runs them in order", async () => {
     const { lease, make, names } = setUp();
     lease.extend(now(), Date.now());
     assert.ok((await make("/data")).ok);
-    // As after an hour in which the process stood still.
+    // As if the process had been paused for an hour.
     lease.extend(now() - 3_600_000_000_000n, Date.now());
     assert.equal(lease.state, "in doubt");
     const order: string[] = [];
@@ -49,13 +49,13 @@ describe("a disk under a lease", () => {
     assert.deepEqual(order, ["/data/a true", "/data/a/b true", "/data/c true"]);
   });
 
-  it("is in doubt after a night in which the monotonic clock stood still too", () => {
+  it("is in doubt after a suspend that also stopped the monotonic clock", () => {
     const { lease } = setUp();
     lease.extend(now(), Date.now() - 8 * 3_600_000);
     assert.equal(lease.state, "in doubt");
   });
 
-  it("does nothing more when another node has taken the directory over", async () => {
+  it("fails operations once another node has taken over the directory", async () => {
     const { lease, make, names } = setUp();
     const waiting = make("/data/a");
     lease.lose();

@@ -1,6 +1,6 @@
-// A log with committed, aborted and open transactions that Kafka 4.3.1 has written, and what its `read_committed`
-// consumers got of it (kafka-transactions/record.ts): they get the same here, whatever has become of the
-// `.txnindex` files, which versions before transactions took away.
+// Reads a log that Kafka 4.3.1 wrote with committed, aborted and open transactions
+// (kafka-transactions/record.ts). `read_committed` consumers must get the same records as from
+// Kafka, even without the `.txnindex` files, which Gofka versions before transactions deleted.
 
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
@@ -13,11 +13,11 @@ import { committedOf } from "../support/read-committed.ts";
 type Recorded = {
   readonly lastStableOffset: number;
   readonly committed: readonly string[];
-  /** By name, in base 64. */
+  /** Base64 content by file name. */
   readonly files: Readonly<Record<string, string>>;
 };
 
-/** Others than the sample, as the recorder has made them. */
+/** Set KAFKA_TRANSACTIONS to test another recording. */
 const path =
   process.env["KAFKA_TRANSACTIONS"] ?? new URL("kafka-transactions/log.json.gz", import.meta.url);
 const recorded = JSON.parse(gunzipSync(readFileSync(path)).toString()) as Recorded;
@@ -54,7 +54,7 @@ const kept: readonly (readonly [what: string, isKept: (name: string) => boolean]
   ["taken away from some segments", (name) => indexes.indexOf(name) % 3 !== 0],
 ];
 
-describe("a log with transactions that Kafka has written", () => {
+describe("a transactional log written by Kafka", () => {
   for (const cleanStart of [true, false]) {
     for (const [what, isKept] of kept) {
       it(`${cleanStart ? "clean" : "unclean"} start, indexes ${what}`, () => {
@@ -67,7 +67,7 @@ describe("a log with transactions that Kafka has written", () => {
     }
   }
 
-  it("is read the same from any offset on", () => {
+  it("returns the same records from any start offset", () => {
     const desk = deskWith((name) => !name.endsWith(".txnindex"), true);
     for (let from = 0; from < recorded.lastStableOffset; from += 7) {
       const expected = recorded.committed.filter((line) => Number.parseInt(line, 10) >= from);
@@ -75,7 +75,7 @@ describe("a log with transactions that Kafka has written", () => {
     }
   });
 
-  it("has Kafka's indexes again, byte for byte, and they are found by the next start", () => {
+  it("rebuilds Kafka's indexes byte for byte, and uses them after a restart", () => {
     const desk = deskWith((name) => !name.endsWith(".txnindex"), true);
     readCommitted(desk, 0, 1e6);
     desk.driver.run(desk.log.close());
@@ -87,7 +87,7 @@ describe("a log with transactions that Kafka has written", () => {
     const operations = desk.count(() => {
       assert.deepEqual(readCommitted(desk, 0, 1e6), recorded.committed);
     });
-    // Each segment once, and not the whole log once more.
+    // Each segment is read once, without another scan of the whole log.
     assert.ok(operations.filter((operation) => operation === "read").length < 400);
   });
 });

@@ -12,20 +12,20 @@ function cacheOf(...entries: readonly (readonly [number, number])[]): LeaderEpoc
 const pairsOf = (cache: LeaderEpochCache): number[][] =>
   cache.entries.map(({ epoch, startOffset }) => [epoch, startOffset]);
 
-describe("leader epochs", () => {
-  it("answers where an epoch ended as Kafka does", () => {
+describe("leader epoch cache", () => {
+  it("returns the same end offsets as Kafka", () => {
     const cache = cacheOf([2, 5], [4, 10], [7, 20]);
     const answers: [number, number, number][] = [
-      [7, 7, 30], // the latest: the log's end
+      [7, 7, 30], // latest epoch: the log end offset
       [4, 4, 20],
-      [5, 4, 20], // unknown: the latest before it
+      [5, 4, 20], // unknown epoch: the latest one before it
       [6, 4, 20],
       [3, 2, 10],
       [2, 2, 10],
-      [1, 1, 5], // before all that is known: the start of the first
+      [1, 1, 5], // before all entries: the start of the first
       [0, 0, 5],
-      [-2, -2, 5], // only -1 stands for none
-      [8, -1, -1], // after all that is known
+      [-2, -2, 5], // only -1 means undefined
+      [8, -1, -1], // after all entries
       [-1, -1, -1],
     ];
     for (const [asked, epoch, endOffset] of answers) {
@@ -34,7 +34,7 @@ describe("leader epochs", () => {
     assert.deepEqual(cacheOf().endOffsetFor(0, 30), { epoch: -1, endOffset: -1 });
   });
 
-  it("knows the epoch of an offset", () => {
+  it("returns the epoch of an offset", () => {
     const cache = cacheOf([2, 5], [4, 10]);
     assert.deepEqual(
       [4, 5, 9, 10, 99].map((offset) => cache.epochFor(offset)),
@@ -44,7 +44,7 @@ describe("leader epochs", () => {
     assert.equal(cacheOf().latestEpoch, -1);
   });
 
-  it("lets go of what a newer leader contradicts", () => {
+  it("drops entries that conflict with a newer epoch", () => {
     const cache = cacheOf([1, 10], [2, 20], [3, 30]);
     cache.assign(4, 20);
     assert.deepEqual(pairsOf(cache), [
@@ -57,7 +57,7 @@ describe("leader epochs", () => {
     assert.deepEqual(pairsOf(cache), [[1, 5]]);
   });
 
-  it("is cut at both ends", () => {
+  it("truncates from both ends", () => {
     const cache = cacheOf([1, 10], [2, 20], [3, 30]);
     cache.truncateFromEnd(30);
     assert.deepEqual(pairsOf(cache), [
@@ -80,7 +80,7 @@ describe("leader epochs", () => {
     assert.deepEqual(pairsOf(cache), []);
   });
 
-  it("ascends whatever is done to it", () => {
+  it("stays in ascending order under random operations", () => {
     const step = fc.tuple(fc.constantFrom("assign", "end", "start"), fc.nat(20), fc.nat(100));
     fc.assert(
       fc.property(fc.array(step, { maxLength: 60 }), (todo) => {

@@ -1,6 +1,6 @@
-// The end of a process, or of the power, before every single operation of compactions, and of the
-// opening after them. Whatever is found then: no record has another offset or another content, no key
-// has lost its last value, and nothing is back that a tombstone had deleted when it went.
+// Kills the process or cuts the power before every disk operation of a compaction, and of the
+// recovery after it. No record may change its offset or content, no key may lose its last value,
+// and no deleted key may come back.
 
 import assert from "node:assert/strict";
 import { describe, it } from "node:test";
@@ -28,14 +28,17 @@ const changes: Partial<LogSettings> = {
   indexIntervalBytes: 200,
 };
 
-/** Tombstones may go as soon as a second compaction meets them. */
+/** Tombstones can be removed by the second compaction that sees them. */
 const settings = { deleteRetentionMs: 0, chunkBytes: 500 };
 
 type Ending = "kill" | "power cut";
 
 class Story {
   readonly written: Found[] = [];
-  /** Everything below is on disk; then everything below outlives the end of the process. */
+  /**
+   * Offsets below `durableEnd` survive a power failure, and those below `writtenEnd` survive a
+   * kill.
+   */
   durableEnd = 0;
   writtenEnd = 0;
   recoveryPoint = 0;
@@ -59,7 +62,7 @@ class Story {
       yield* log.sync();
       this.durableEnd = log.logEndOffset;
       this.recoveryPoint = log.recoveryPoint;
-      // What is written meanwhile is neither looked at nor disturbed.
+      // Compaction must neither read nor disturb these newer writes.
       yield* this.write(log, 1);
       const report = yield* compact(log, this.nowMs, settings);
       assert.ok(report !== undefined);
@@ -86,7 +89,7 @@ class Story {
     }
   }
 
-  /** The checkpoint may be of any time before. */
+  /** Opens the log with a checkpoint that may be arbitrarily old. */
   open(prng: Prng): Routine<{ log: Log; report: RecoveryReport }> {
     const { recoveryPoint } = this;
     const hint = prng.chance(0.5) ? recoveryPoint : prng.below(recoveryPoint + 1);
@@ -110,7 +113,7 @@ function judge(driver: Driver, story: Story, prng: Prng, ending: Ending): void {
     names.filter((name) => /\.(?:cleaned|swap|deleted)$/.test(name)),
     [],
   );
-  // It can be compacted again, and then it holds what it should and nothing else.
+  // Another compaction must succeed and leave exactly the expected records.
   const nowMs = story.nowMs + 2_000_000_000;
   driver.run(log.rollIfDue(nowMs));
   driver.run(log.sync());
@@ -128,7 +131,7 @@ function* directoryOf(log: Log): Routine<string[]> {
   return entries.value.map(({ name }) => name);
 }
 
-/** What lies above `promisedEnd` may be there or not, each record by itself. */
+/** Each record above `promisedEnd` may or may not have survived. */
 function judgeRecords(driver: Driver, log: Log, { written }: Story, promisedEnd: number): void {
   const found = recordsIn(driver.run(batchesOf(log)));
   const byOffset = new Map(written.map((record) => [record.offset, record]));
@@ -154,7 +157,7 @@ function endBefore(sim: SimDisk, operation: number, ending: Ending): void {
   };
 }
 
-/** One story with one end, or two: the second one while the log is being opened again. */
+/** Runs one scenario with a crash, and optionally a second crash during recovery. */
 function run(seed: number, operation: number, ending: Ending, again: number | null): boolean {
   const bench: Bench = benchOf(seed);
   endBefore(bench.sim, bench.sim.operations + operation, ending);
@@ -167,7 +170,7 @@ function run(seed: number, operation: number, ending: Ending, again: number | nu
   if (again !== null) {
     endBefore(bench.sim, bench.sim.operations + again, ending);
     const outcome = bench.start().try(story.open(prng));
-    // It came through: the end comes right after.
+    // Recovery finished first, so crash right after it.
     if (outcome !== undefined) end(bench.sim, ending);
   }
   bench.sim.beforeOperation = undefined;
@@ -193,16 +196,16 @@ function everyOperation(ending: Ending, seeds: readonly number[], again: boolean
   return runs;
 }
 
-describe("a log whose process or machine ends while it is compacted", () => {
-  it("outlives the end of its process before every operation", () => {
+describe("crashes during compaction", () => {
+  it("survives a kill before every operation", () => {
     assert.ok(everyOperation("kill", [1], false) > 300);
   });
 
-  it("outlives a power cut before every operation", () => {
+  it("survives a power failure before every operation", () => {
     assert.ok(everyOperation("power cut", [100], false) > 300);
   });
 
-  it("outlives a power cut before every operation, and another while it is opened", () => {
+  it("survives a power failure before every operation, and another during recovery", () => {
     assert.ok(everyOperation("power cut", [200], true) > 300);
   });
 });

@@ -1,4 +1,4 @@
-// What compaction leaves of a log: the last record of every key, at the offset it always had.
+// Compaction keeps the last record of every key at its original offset.
 
 import assert from "node:assert/strict";
 import { describe, it } from "node:test";
@@ -40,7 +40,7 @@ class Desk extends LogDesk {
     this.written.push(...foundIn(batch));
   }
 
-  /** Closes the active segment: compaction never looks at that. */
+  /** Rolls the log, since compaction skips the active segment. */
   rollNow(): void {
     this.nowMs += 1_000_000;
     this.driver.run(this.log.rollIfDue(this.nowMs));
@@ -88,7 +88,7 @@ describe("compaction", () => {
     assert.equal(desk.compact(), undefined, "there is nothing more to do");
   });
 
-  it("answers a read inside a gap with the next batch", () => {
+  it("returns the next batch for a read inside a gap", () => {
     const desk = deskOf();
     for (const value of ["1", "2", "3"]) desk.put([{ key: "a", value }]);
     desk.put([{ key: "b", value: "1" }]);
@@ -101,7 +101,7 @@ describe("compaction", () => {
   });
 
   for (const compression of ["none", "gzip", "snappy", "lz4", "zstd"] satisfies CodecName[]) {
-    it(`makes batches anew only where records go, with their codec: ${compression}`, () => {
+    it(`rebuilds only batches that lose records, and keeps their codec: ${compression}`, () => {
       const desk = deskOf();
       const value = "x".repeat(200);
       desk.put(
@@ -137,7 +137,7 @@ describe("compaction", () => {
     });
   }
 
-  it("takes a tombstone away a delete.retention.ms after it has seen it first, and no earlier", () => {
+  it("removes a tombstone delete.retention.ms after first seeing it, and no earlier", () => {
     const desk = deskOf();
     desk.put([{ key: "a", value: "1" }]);
     desk.put([
@@ -169,7 +169,7 @@ describe("compaction", () => {
     assert.deepEqual(told(desk.records()), ["1 b=1", "3 c=1", "4 x=1", "5 y=1"]);
   });
 
-  it("keeps the last batch of a producer, if only its header, and so its sequence", () => {
+  it("keeps at least the header of a producer's last batch, to preserve its sequence", () => {
     const desk = deskOf();
     const producer = { producerId: 7, producerEpoch: 1 };
     desk.put([{ key: "a", value: "1" }], { ...producer, baseSequence: 0 });
@@ -194,7 +194,7 @@ describe("compaction", () => {
     assert.deepEqual(desk.log.producers.describe(desk.nowMs), before);
   });
 
-  it("tells times of records that are there, not of a header that is left", () => {
+  it("ignores the timestamps of empty batches in lookups", () => {
     const desk = deskOf({ segmentBytes: 120 });
     desk.put([{ key: "a", value: "1", timestampMs: START_MS + 500_000 }]);
     desk.rollNow();
@@ -213,7 +213,7 @@ describe("compaction", () => {
     assert.equal(newest()?.offset, 1);
   });
 
-  it("puts small segments together, and keeps their indexes right", () => {
+  it("merges small segments and keeps their indexes correct", () => {
     const desk = deskOf({ segmentBytes: 2_000, indexIntervalBytes: 100 });
     for (let round = 0; round < 60; round++) {
       desk.put([{ key: `k${round % 7}`, value: "v".repeat(100) }]);
@@ -222,7 +222,7 @@ describe("compaction", () => {
     const before = desk.log.segmentCount;
     desk.rollNow();
     desk.compact();
-    // By what they have before it: those that are small now are put together the next time.
+    // Segments are grouped by their size before compaction, so merging takes a second pass.
     desk.put([{ key: "k0", value: "v" }]);
     desk.rollNow();
     desk.compact();
@@ -242,7 +242,7 @@ describe("compaction", () => {
       desk.names().filter((name) => /deleted|swap|cleaned/.test(name)),
       [],
     );
-    // Another process finds the same, by its index files and without them.
+    // A reopened log gives the same results, with and without its index files.
     for (const remove of [false, true]) {
       desk.driver.run(desk.log.close());
       const indexes = desk.names().filter((name) => remove && name.endsWith("index"));
@@ -269,7 +269,7 @@ describe("compaction", () => {
     );
   });
 
-  it("heeds the dirty ratio, the least lag and the greatest lag", () => {
+  it("honors the dirty ratio and the minimum and maximum lag", () => {
     const desk = deskOf();
     for (let at = 0; at < 10; at++) desk.put([{ key: "a", value: "1", timestampMs: desk.nowMs }]);
     const ripe = { minCompactionLagMs: 2_000_000 };
@@ -288,7 +288,7 @@ describe("compaction", () => {
     assert.ok(desk.compact(impatient) !== undefined, "overdue");
   });
 
-  it("drops records without a key, which a compacted topic should not have", () => {
+  it("removes records without a key", () => {
     const desk = deskOf();
     desk.put([
       { key: null, value: "1" },
@@ -299,14 +299,14 @@ describe("compaction", () => {
     assert.deepEqual(told(desk.records()), ["1 a=1"]);
   });
 
-  it("gives up on a segment that has gone bad, and leaves it as it is", () => {
+  it("fails on a corrupt segment and leaves it unchanged", () => {
     const desk = deskOf();
     desk.put([{ key: "a", value: "1" }]);
     desk.put([{ key: "a", value: "2" }]);
     desk.rollNow();
     const path = `${desk.log.directory}/00000000000000000000.log`;
     const sound = desk.files.read(path);
-    // A record, and a base offset, which lies outside the checksum.
+    // Corrupt a record, and then a base offset, which the checksum doesn't cover.
     for (const at of [70, 80]) {
       const bytes = sound.slice();
       bytes[at]! ^= 1;
@@ -316,7 +316,7 @@ describe("compaction", () => {
     }
   });
 
-  it("goes by the log's start, and deletes by age too when it is to do both", () => {
+  it("respects the log start offset, and also deletes by age with compact,delete", () => {
     const desk = deskOf({ cleanupPolicy: ["compact", "delete"], retentionMs: 10_000_000 });
     desk.put([{ key: "a", value: "1", timestampMs: desk.nowMs }]);
     desk.put([{ key: "b", value: "1", timestampMs: desk.nowMs }]);
@@ -333,7 +333,7 @@ describe("compaction", () => {
     assert.deepEqual(told(desk.records()), ["3 c=1"]);
   });
 
-  it("agrees with what is simply true, whatever was written", () => {
+  it("matches a simple model for random writes", () => {
     for (let seed = 1; seed <= 25; seed++) {
       const prng = new Prng(seed, "compaction");
       const desk = deskOf({ segmentBytes: 1_200, indexIntervalBytes: prng.pick([0, 200, 4096]) });
@@ -368,7 +368,7 @@ function judge(desk: Desk, cleanedTo: number, seed: number): void {
   for (const [key, last] of latest(desk.written)) {
     const isThere = kept.has(last.offset);
     assert.ok(isThere || last.value === null, `${note}: ${key} has lost its last value`);
-    // What a tombstone deleted stays deleted when the tombstone is gone.
+    // A deleted key stays deleted after its tombstone is removed.
     const others = records.filter((each) => each.key === key && each.offset < cleanedTo);
     assert.ok(others.length <= 1, `${note}: ${key} is there ${others.length} times`);
     if (!isThere) assert.equal(others.length, 0, `${note}: ${key} has come back`);

@@ -1,6 +1,6 @@
-// The end of a process, or of the power, before every single operation that a log asks of the disk:
-// appends, rolls, retention, cutting, checkpoints, opening, and opening after that. What was synced is
-// there afterwards, what is there is what was appended, and nothing sound is taken for damaged.
+// Kills the process or cuts the power before every disk operation of appends, rolls, retention,
+// truncation, checkpoints and recovery. Synced data must survive, surviving data must be what was
+// appended, and valid data must never be reported as damaged.
 
 import assert from "node:assert/strict";
 import { describe, it } from "node:test";
@@ -28,15 +28,15 @@ const changes: Partial<LogSettings> = {
   retentionBytes: 5_000,
 };
 
-/** What a log ought to hold, and what of it is promised. */
+/** A model of what the log should contain, and which part is guaranteed. */
 class Promised {
-  /** Everything appended, in order; the log may have been cut since. */
+  /** All appended batches, in order. The log may have been truncated since. */
   batches: Batch[] = [];
-  /** Everything below must outlive a power cut. */
+  /** Everything below this offset must survive a power failure. */
   durableEnd = 0;
-  /** Everything below must outlive the end of the process. */
+  /** Everything below this offset must survive a kill. */
   writtenEnd = 0;
-  /** Neither holds above this any more: a cut has been begun. */
+  /** Offset of a truncation in progress. Neither guarantee applies above it. */
   cutAt = Infinity;
   startMax = 0;
   recoveryPoint = 0;
@@ -58,7 +58,7 @@ class Promised {
     return batch;
   }
 
-  /** Of one of two producers: records, or the end of its transaction. */
+  /** Returns records or a transaction marker from one of two producers. */
   #ofTransaction(baseOffset: number, prng: Prng): Batch {
     const producerId = prng.between(8, 9);
     const leaderEpoch = Math.floor(baseOffset / 20);
@@ -86,7 +86,7 @@ class Promised {
   }
 }
 
-/** By producer: the offset at which its open transaction began. */
+/** Returns the first offset of each producer's open transaction. */
 function openIn(batches: readonly Batch[], aborted: Set<number> = new Set()): Map<number, number> {
   const open = new Map<number, number[]>();
   for (const { bytes, info } of batches) {
@@ -102,7 +102,7 @@ function openIn(batches: readonly Batch[], aborted: Set<number> = new Set()): Ma
 
 type Scene = { readonly driver: Driver; readonly promised: Promised; readonly prng: Prng };
 
-/** Undefined: the disk stopped answering on the way. */
+/** Returns undefined if the crash happened during the routine. */
 function step<T>({ driver }: Scene, routine: Routine<T>): T | undefined {
   const outcome = driver.try(routine);
   if (outcome === undefined) return undefined;
@@ -139,7 +139,7 @@ function syncAll(scene: Scene, log: Log, how: "sync" | "checkpoint" | "close"): 
   return true;
 }
 
-/** The whole story of a log, until the disk stops answering. */
+/** Runs a log through all its operations, until the crash. */
 function story(scene: Scene): void {
   const { promised, prng } = scene;
   const log = step(scene, Log.create(optionsOf(changes)));
@@ -195,7 +195,7 @@ function batchInfoEnd(bytes: Uint8Array): number {
 type Ending = "kill" | "power cut";
 
 function open(promised: Promised, prng: Prng): Routine<{ log: Log; report: RecoveryReport }> {
-  // The checkpoint may be of any time before.
+  // The checkpoint may be arbitrarily old.
   const recoveryPoint = prng.chance(0.5)
     ? promised.recoveryPoint
     : prng.below(promised.recoveryPoint + 1);
@@ -210,7 +210,7 @@ function judge(driver: Driver, promised: Promised, prng: Prng, ending: Ending): 
   const { log, report } = outcome.value;
   for (const range of report.damaged) assert.ok(isUndecidable(promised, range), told(range));
   const promisedEnd = ending === "kill" ? promised.writtenEnd : promised.durableEnd;
-  // A batch that a cut falls into goes with it.
+  // Truncating inside a batch removes the whole batch.
   const cutAt = promised.batches.find(({ info }) => info.lastOffset >= promised.cutAt);
   const end = Math.min(promisedEnd, cutAt?.info.baseOffset ?? Infinity);
   assert.ok(log.logEndOffset >= end, `ends at ${log.logEndOffset}, was promised ${end}`);
@@ -230,8 +230,8 @@ function judge(driver: Driver, promised: Promised, prng: Prng, ending: Ending): 
 }
 
 /**
- * A batch that has lost nothing but its last few bytes cannot be told from one that had zeros there and
- * has gone bad elsewhere: nothing is cut off then. Nobody was promised such a batch.
+ * A batch that lost only its last few bytes looks like one that ends in zeros and is corrupt
+ * elsewhere, so it isn't truncated. Such a batch was never acknowledged as durable.
  */
 function isUndecidable(promised: Promised, { fromOffset, fromPosition }: DamagedRange): boolean {
   const batch = promised.batches.find(({ info }) => info.baseOffset === fromOffset);
@@ -241,7 +241,7 @@ function isUndecidable(promised: Promised, { fromOffset, fromPosition }: Damaged
 
 const told = (range: DamagedRange): string => `taken for damaged: ${JSON.stringify(range)}`;
 
-/** Epochs and producers are what the batches say. */
+/** Checks that the epochs and producer states match the batches. */
 function judgeDerived(log: Log, batches: readonly Batch[]): void {
   const epochs: number[][] = [];
   const producers = new ProducerStates(86_400_000);
@@ -263,7 +263,7 @@ function judgeDerived(log: Log, batches: readonly Batch[]): void {
   }
 }
 
-/** `read_committed` readers stop where a transaction is open, and get nothing of an aborted one. */
+/** Checks that `read_committed` readers stop at open transactions and skip aborted ones. */
 function judgeTransactions(
   driver: Driver,
   log: Log,
@@ -273,7 +273,7 @@ function judgeTransactions(
   const aborted = new Set<number>();
   const before = all.filter(({ info }) => info.lastOffset < log.logEndOffset);
   const open = Math.min(...openIn(before, aborted).values(), log.logEndOffset);
-  // Of a transaction whose first records were deleted the log may know the first that is left.
+  // If a transaction's first records were deleted, the log may use the first remaining one.
   const left = Math.min(...openIn(batches).values(), log.logEndOffset);
   const end = log.lastStableOffset(log.logEndOffset);
   assert.ok(end >= Math.max(open, log.logStartOffset) && end <= left, `stable up to ${end}`);
@@ -293,7 +293,7 @@ function judgeTransactions(
   assert.deepEqual(seen, expected);
 }
 
-/** The log can be written to, and a clean stop is understood by the next start. */
+/** Checks that the log accepts writes and survives a clean restart. */
 function goOn(driver: Driver, log: Log, promised: Promised, prng: Prng): void {
   promised.cut(log.logEndOffset);
   assert.equal(promised.next(prng).info.baseOffset, log.logEndOffset);
@@ -329,7 +329,7 @@ function tell(bench: Bench, seed: number): Promised {
   return promised;
 }
 
-/** One story with one end, or two: the second one while the log is being opened again. */
+/** Runs one scenario with a crash, and optionally a second crash during recovery. */
 function run(seed: number, operation: number, ending: Ending, again: number | null): boolean {
   const bench = benchOf(seed);
   endBefore(bench.sim, bench.sim.operations + operation, ending);
@@ -340,7 +340,7 @@ function run(seed: number, operation: number, ending: Ending, again: number | nu
     const from = bench.sim.operations;
     endBefore(bench.sim, from + again, ending);
     const outcome = bench.start().try(open(promised, prng));
-    // It came through: the end comes right after.
+    // Recovery finished first, so crash right after it.
     if (outcome !== undefined) end(bench.sim, ending);
   }
   bench.sim.beforeOperation = undefined;
@@ -369,16 +369,16 @@ function everyOperation(ending: Ending, seeds: readonly number[], again: boolean
 const seedsFrom = (first: number, count: number): number[] =>
   Array.from({ length: count }, (_, index) => first + index);
 
-describe("a log whose process or machine ends", () => {
-  it("outlives the end of its process before every operation", () => {
+describe("log crash recovery", () => {
+  it("survives a kill before every operation", () => {
     assert.ok(everyOperation("kill", seedsFrom(1, 2), false) > 300);
   });
 
-  it("outlives a power cut before every operation", () => {
+  it("survives a power failure before every operation", () => {
     assert.ok(everyOperation("power cut", seedsFrom(100, 3), false) > 450);
   });
 
-  it("outlives a power cut before every operation, and another while it is opened", () => {
+  it("survives a power failure before every operation, and another during recovery", () => {
     assert.ok(everyOperation("power cut", seedsFrom(200, 3), true) > 450);
   });
 });

@@ -1,5 +1,5 @@
-// Bits that flip on the disk, and files that are cut, emptied or gone: what is wrong is never served,
-// what is sound always is, what is derived is made again, and nothing is thrown away.
+// Flipped bits, and truncated, empty or missing files. The log never serves corrupt data, always
+// serves valid data, rebuilds derived files, and discards nothing.
 
 import assert from "node:assert/strict";
 import { describe, it } from "node:test";
@@ -23,7 +23,7 @@ type Story = {
   readonly logEndOffset: number;
 };
 
-/** A log of several segments, all of it on disk; the recovery point may lie far back. */
+/** Builds a synced log of several segments, optionally with an old recovery point. */
 function storyOf(seed: number, recoveryPointIsOld: boolean): Story {
   const bench = benchOf(seed);
   const prng = new Prng(seed, "content");
@@ -53,7 +53,7 @@ function open(driver: Driver, { recoveryPoint }: Story, cleanStart: boolean) {
   return driver.try(Log.open({ ...optionsOf(changes), ...hints }));
 }
 
-/** How many batches were served; each is as it was appended, whatever way it is asked for. */
+/** Checks that every readable batch is intact, and returns their count. */
 function served(driver: Driver, log: Log, batches: readonly Batch[]): number {
   let count = 0;
   for (const { bytes, info } of batches) {
@@ -88,7 +88,7 @@ function goOn(driver: Driver, log: Log): void {
   );
 }
 
-/** Everything is there but for the one batch that was hit. */
+/** Checks that only the corrupted batch is missing. */
 function judge(story: Story, cleanStart: boolean): RecoveryReport {
   const driver = story.bench.start();
   const opened = open(driver, story, cleanStart);
@@ -106,7 +106,7 @@ const seeds = (count: number): number[] => Array.from({ length: count }, (_, ind
 describe("a log with a flipped bit", () => {
   for (const cleanStart of [false, true]) {
     const start = cleanStart ? "clean" : "unclean";
-    it(`serves every other batch, ${start} start`, () => {
+    it(`serves all other batches after a ${start} start`, () => {
       let damaged = 0;
       for (const seed of seeds(300)) {
         const story = storyOf(seed, seed % 2 === 0);
@@ -123,7 +123,7 @@ describe("a log with a flipped bit", () => {
     });
   }
 
-  it("never passes over a batch whose base offset has gone bad, wherever it stands", () => {
+  it("never silently skips a batch with a corrupt base offset, at any position", () => {
     const desk = new LogDesk({ segmentBytes: 400 });
     for (let at = 0; at < 12; at++) desk.append();
     desk.driver.run(desk.log.close());
@@ -142,14 +142,14 @@ describe("a log with a flipped bit", () => {
     }
   });
 
-  it("makes derived files again, whatever is wrong with them", () => {
+  it("rebuilds corrupt derived files", () => {
     for (const seed of seeds(200)) {
       const story = storyOf(seed, seed % 3 === 0);
       const isDerived = (path: string) => /index|snapshot|leader-epoch/.test(path);
       const path = new Prng(seed, "which").pick(story.bench.sim.paths().filter(isDerived));
-      // Most were never synced, and need not be: the simulated disk flips what is on it.
+      // Sync them first, because the simulated disk only flips bits that are on disk.
       for (const each of story.bench.sim.paths()) new Files(story.bench.start()).sync(each);
-      // An index of a short segment is empty: nothing can go bad in it.
+      // A short segment's index is empty, so there may be nothing to flip.
       story.bench.sim.flipBit(path);
       const driver = story.bench.start();
       try {
@@ -167,7 +167,7 @@ describe("a log with a flipped bit", () => {
   });
 });
 
-describe("a log with derived files that are missing, empty, cut or garbage", () => {
+describe("a log with missing, empty, truncated or garbage derived files", () => {
   const damages: Record<string, (files: Files, path: string) => void> = {
     missing: (files, path) => files.remove(path),
     empty: (files, path) => files.put(path, new Uint8Array(0)),
@@ -177,7 +177,7 @@ describe("a log with derived files that are missing, empty, cut or garbage", () 
     garbage: (files, path) => files.put(path, new Prng(1).bytes(files.get(path).length)),
   };
   for (const [kind, damage] of Object.entries(damages)) {
-    it(`serves everything: ${kind}`, () => {
+    it(`serves all batches: ${kind}`, () => {
       for (const suffix of [".index", ".timeindex", ".snapshot", "leader-epoch-checkpoint"]) {
         for (const cleanStart of [true, false]) {
           const story = storyOf(1, false);
@@ -206,8 +206,8 @@ describe("a log with derived files that are missing, empty, cut or garbage", () 
   }
 });
 
-describe("a file that has become shorter under an open log", () => {
-  it("is told of to whoever reads what is gone, and read up to there", () => {
+describe("a segment file that shrinks while the log is open", () => {
+  it("fails reads of the missing part, and serves the rest", () => {
     const bench = benchOf(1);
     const driver = bench.start();
     const log = driver.run(Log.create(optionsOf()));

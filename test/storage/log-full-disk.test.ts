@@ -1,5 +1,5 @@
-// A disk that is full, or refuses, at every single operation in turn: the log goes on when there is
-// room again, nothing is there twice or by half, and the next start finds what was acknowledged.
+// Fails each disk operation in turn. The log must continue once the fault clears, with no duplicate
+// or partial batches, and must keep acknowledged data across a restart.
 
 import assert from "node:assert/strict";
 import { describe, it } from "node:test";
@@ -14,7 +14,7 @@ import type { Driver } from "../support/run-routine.ts";
 
 const changes = { segmentBytes: 1_200, indexIntervalBytes: 200, retentionBytes: 3_000 };
 
-/** Tries until it works: the fault passes. How many faults there were. */
+/** Retries until the work succeeds, and returns the number of faults. */
 function insist(driver: Driver, work: () => Routine<unknown>): number {
   for (let faults = 0; faults < 5; faults++) {
     const outcome = driver.try(work());
@@ -45,7 +45,7 @@ function contentOf(driver: Driver, log: Log): Uint8Array {
 
 type Refusal = { readonly fault: FaultCode; readonly operations: readonly DiskOperation[] };
 
-/** One story in which the operation `number`, if it is of the kind, fails once. */
+/** Runs one scenario in which the first matching operation after `number` fails once. */
 function run(bench: Bench, number: number, refusal: Refusal): { faults: number; over: boolean } {
   const driver = bench.start();
   const log = driver.run(Log.create(optionsOf(changes)));
@@ -54,7 +54,7 @@ function run(bench: Bench, number: number, refusal: Refusal): { faults: number; 
   const matches = (request: DiskRequest): boolean => {
     if (bench.sim.operations <= last || !refusal.operations.includes(request.operation))
       return false;
-    // A start may be refused what it cannot do without.
+    // Opening may legitimately fail on other faults.
     return !isStarting || refusal.fault === "ENOSPC";
   };
   bench.sim.failNext(matches, refusal.fault);
@@ -103,12 +103,12 @@ function everyOperation(refusal: Refusal): number {
   }
 }
 
-describe("a log on a disk that refuses", () => {
-  it("goes on after any write or new file found no room", () => {
+describe("a log on a failing disk", () => {
+  it("continues after ENOSPC on any write or file creation", () => {
     assert.ok(everyOperation({ fault: "ENOSPC", operations: ["write", "create"] }) > 20);
   });
 
-  it("keeps what is on disk behind a segment whose last write found no room", () => {
+  it("keeps synced data that follows a segment whose last write hit ENOSPC", () => {
     for (let seed = 0; seed < 60; seed++) {
       const bench = benchOf(seed);
       const driver = bench.start();
@@ -119,11 +119,11 @@ describe("a log on a disk that refuses", () => {
       };
       driver.run(write(800));
       driver.run(log.sync());
-      // Half of it is written, and then cut off again.
+      // Half of the batch is written and then truncated.
       bench.sim.quotaBytes = bench.sim.usedBytes + 120;
       assert.equal(driver.try(write(200))?.ok, false);
       bench.sim.quotaBytes = null;
-      // The next one is too large for what is left of the segment.
+      // The next batch doesn't fit, so the log rolls.
       driver.run(write(1_000));
       driver.run(log.sync());
       const { logEndOffset } = log;
@@ -134,7 +134,7 @@ describe("a log on a disk that refuses", () => {
     }
   });
 
-  it("goes on after any file could not be renamed, removed or cut", () => {
+  it("continues after any rename, unlink or truncate fails", () => {
     const operations: DiskOperation[] = ["rename", "unlink", "truncate", "syncDirectory", "list"];
     assert.ok(everyOperation({ fault: "EACCES", operations }) > 10);
   });

@@ -1,5 +1,5 @@
-// A log against the simplest thing it can be: a list of batches. Random operations, random restarts,
-// tiny segments.
+// Checks a log against a plain list of batches, with random operations, random restarts and tiny
+// segments.
 
 import assert from "node:assert/strict";
 import { describe, it } from "node:test";
@@ -66,7 +66,7 @@ class Pair {
     }
   }
 
-  /** Everything that may be returned; a read may stop earlier, at the end of a segment. */
+  /** Returns the most that a read may return. It may stop earlier, at the end of a segment. */
   private expected(offset: number, maxBytes: number, end: number, whole: boolean): Stored[] {
     const taken: Stored[] = [];
     let bytes = 0;
@@ -135,7 +135,7 @@ class Pair {
     assert.equal(this.log.sizeBytes < sizeBefore || removed === 0, true);
     assert.ok(this.log.logStartOffset >= this.start);
     this.start = this.log.logStartOffset;
-    // The oldest segment stays when it is needed to hold as much as is to be retained.
+    // The oldest segment stays if removing it would drop below the retention size.
     assert.ok(this.log.sizeBytes <= changes.retentionBytes + LARGEST_BATCH_BYTES);
     this.forgetOld();
     this.driver.run(this.log.unlinkDue(this.nowMs + 60_000));
@@ -151,7 +151,7 @@ class Pair {
     if (cleanStart) this.driver.run(this.log.close());
     const { logStartOffset, logEndOffset, recoveryPoint, sizeBytes } = this.log;
     const producers = this.log.producers.snapshot();
-    // An epoch of which no record is left may be forgotten or remembered.
+    // An epoch without remaining records may or may not be kept.
     const epochsOf = (each: Log) =>
       each.epochs.entries.filter((entry) => entry.startOffset < logEndOffset);
     const epochs = epochsOf(this.log);
@@ -194,7 +194,7 @@ const step: fc.Arbitrary<Step> = fc.oneof(
       at: fc.nat(500),
       maxBytes: fc.nat(1_500),
       short: fc.oneof(fc.constant(0), fc.nat(10)),
-      // A crowd is handed what one of it has read.
+      // With many readers, they share one read.
       readers: fc.oneof({ weight: 3, arbitrary: fc.constant(1) }, fc.constant(12)),
     }),
   },
@@ -238,7 +238,7 @@ function take(pair: Pair, todo: Step): void {
 }
 
 describe("log", () => {
-  it("is a list of batches, whatever is done to it", () => {
+  it("behaves like a list of batches under random operations", () => {
     fc.assert(
       fc.property(fc.array(step, { minLength: 1, maxLength: 120, size: "max" }), (todo) => {
         const pair = new Pair();
@@ -250,7 +250,7 @@ describe("log", () => {
     );
   });
 
-  it("numbers every batch as it was given", () => {
+  it("preserves each batch's header fields", () => {
     const pair = new Pair();
     for (let at = 0; at < 50; at++) pair.append(2, 30, 0);
     assert.ok(pair.log.segmentCount > 5);

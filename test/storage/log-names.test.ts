@@ -1,4 +1,5 @@
-// Names that a process has given, and not had synced before it was killed: the next one builds on them.
+// File names that a killed process never synced. The next process must sync them before relying on
+// them.
 
 import assert from "node:assert/strict";
 import { describe, it } from "node:test";
@@ -17,7 +18,7 @@ function append(driver: Driver, log: Log, count: number): void {
   }
 }
 
-/** What a log that was opened after a kill has synced is there after a power cut. */
+/** Checks that data synced after a kill and restart survives a power failure. */
 function mustLast(bench: ReturnType<typeof benchOf>, options = optionsOf()): void {
   bench.sim.kill();
   const driver = bench.start();
@@ -30,13 +31,13 @@ function mustLast(bench: ReturnType<typeof benchOf>, options = optionsOf()): voi
   assert.equal(found.logEndOffset, end);
 }
 
-// What a power cut takes is a matter of the seed.
+// The seed decides what a power failure loses.
 const seeds = Array.from({ length: 20 }, (_, at) => at + 1);
 
-describe("names of an earlier process", () => {
-  // One sync is of its own directory, the other of the one above.
+describe("unsynced file names from a killed process", () => {
+  // Creating a log syncs two directories: its own and the parent.
   for (const synced of [0, 1]) {
-    it(`are synced when a log was killed as it was made, after ${synced} syncs`, () => {
+    it(`are synced if the kill came during log creation, after ${synced} syncs`, () => {
       for (const seed of seeds) {
         const bench = benchOf(seed);
         let seen = 0;
@@ -47,7 +48,7 @@ describe("names of an earlier process", () => {
     });
   }
 
-  it("are synced when it was killed with a new segment", () => {
+  it("are synced if the kill came right after a roll", () => {
     const options = optionsOf({ segmentBytes: 1_000 });
     for (const seed of seeds) {
       const bench = benchOf(seed);
@@ -55,7 +56,7 @@ describe("names of an earlier process", () => {
       const log = driver.run(Log.create(options));
       append(driver, log, 2);
       driver.run(log.sync());
-      // The next one has room in it.
+      // This rolls, and leaves room in the new segment.
       append(driver, log, 1);
       assert.ok(log.hasUnsyncedNames);
       mustLast(bench, options);

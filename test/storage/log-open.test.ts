@@ -1,5 +1,5 @@
-// How a log opens, goes and begins elsewhere: what a start asks of the disk, foreign and half-cleaned
-// directories, checkpoints that say too much.
+// Opening, deleting and restarting a log: disk operations at startup, foreign and partly compacted
+// directories, and wrong checkpoints.
 
 import assert from "node:assert/strict";
 import { describe, it } from "node:test";
@@ -9,7 +9,7 @@ import { batchOf, benchOf, directory, optionsOf } from "../support/log-fixtures.
 import { logNames, LogDesk } from "../support/log-desk.ts";
 
 describe("opening", () => {
-  it("asks little of the disk", () => {
+  it("needs only a few disk operations", () => {
     const desk = new LogDesk();
     for (let at = 0; at < 200; at++) {
       desk.append({ valueBytes: 900, producerId: 5, producerEpoch: 0, baseSequence: at });
@@ -18,7 +18,7 @@ describe("opening", () => {
     assert.deepEqual(unclean, ["list", "read", "read"], "names, topic id, log");
     desk.driver.run(desk.log.close());
     const clean = desk.count(() => desk.reopen({ cleanStart: true }));
-    // Names, topic id, epochs, snapshot (size and bytes), log.
+    // Listing, topic ID, epochs, snapshot (size and content), log.
     assert.deepEqual(clean, ["list", "read", "read", "size", "read", "read"]);
     assert.deepEqual(
       desk.count(() => desk.driver.run(desk.log.close())),
@@ -26,7 +26,7 @@ describe("opening", () => {
     );
   });
 
-  it("does not read a large segment whole after a clean stop", () => {
+  it("doesn't scan a large segment after a clean shutdown", () => {
     const desk = new LogDesk({ segmentBytes: 1e8 });
     for (let at = 0; at < 60; at++) desk.append({ valueBytes: 20_000 });
     desk.driver.run(desk.log.close());
@@ -41,7 +41,7 @@ describe("opening", () => {
     assert.ok(bytesRead < 100_000, `${bytesRead} bytes`);
   });
 
-  it("does not read what lies below the recovery point again", () => {
+  it("doesn't rescan data below the recovery point", () => {
     const desk = new LogDesk({ segmentBytes: 1e8 });
     for (let at = 0; at < 60; at++) desk.append({ valueBytes: 20_000 });
     desk.driver.run(desk.log.checkpoint());
@@ -52,7 +52,7 @@ describe("opening", () => {
     assert.equal(desk.read(30, 1).length, desk.read(61, 1).length);
   });
 
-  it("reads the last segment alone after a crash, however often it was checkpointed", () => {
+  it("reads only the last segment after a crash, even after many checkpoints", () => {
     const desk = new LogDesk({ segmentBytes: 100_000 });
     for (let at = 0; at < 100; at++) desk.append({ valueBytes: 20_000 });
     const { activeBaseOffset } = desk.log;
@@ -69,7 +69,7 @@ describe("opening", () => {
     assert.deepEqual(new Set(logsRead), new Set([`read ${desk.log.activePath()}`]));
   });
 
-  it("refuses the directory of another topic, and makes up for a lost id", () => {
+  it("refuses another topic's directory, and rewrites a lost topic ID", () => {
     const desk = new LogDesk();
     const other = "OOOOOOOOOOOOOOOOOOOOOA";
     assert.equal(desk.fault(desk.open({ topicId: other })), "refused");
@@ -81,7 +81,7 @@ describe("opening", () => {
     }
   });
 
-  it("refuses the directory of another topic after a power cut, too", () => {
+  it("refuses another topic's directory after a power failure too", () => {
     const other = "OOOOOOOOOOOOOOOOOOOOOA";
     for (let seed = 1; seed <= 20; seed++) {
       const bench = benchOf(seed);
@@ -97,7 +97,7 @@ describe("opening", () => {
     }
   });
 
-  it("holds checkpoints against the log", () => {
+  it("clamps checkpointed offsets to the log", () => {
     const desk = new LogDesk();
     for (let at = 0; at < 5; at++) desk.append();
     const report = desk.reopen({ recoveryPoint: 999, logStartOffset: 3 });
@@ -109,7 +109,7 @@ describe("opening", () => {
     assert.deepEqual([desk.log.logStartOffset, desk.log.logEndOffset], [5, 5]);
   });
 
-  it("begins where the checkpoint says when there is nothing", () => {
+  it("starts an empty log at the checkpointed offset", () => {
     const desk = new LogDesk();
     desk.files.do("unlink", { path: desk.log.activePath() });
     desk.reopen({ logStartOffset: 42 });
@@ -118,7 +118,7 @@ describe("opening", () => {
     assert.equal(desk.log.logEndOffset, 43);
   });
 
-  it("clears away what interrupted deletion and compaction have left", () => {
+  it("cleans up after an interrupted deletion or compaction", () => {
     const desk = new LogDesk({ segmentBytes: 300 });
     for (let at = 0; at < 12; at++) desk.append();
     const [first, second, third] = logNames(desk.names());
@@ -141,8 +141,8 @@ describe("opening", () => {
     assert.equal(desk.files.try("size", { path: name(900, ".index") }).ok, false);
   });
 
-  it("keeps what lies behind a gap that Kafka's compaction left, without any checkpoint", () => {
-    // The topic may be a plain one by now, or its settings not be known.
+  it("keeps the segments after a gap from Kafka's compaction, without any checkpoint", () => {
+    // The topic may no longer be compacted, or its settings may be unknown.
     const desk = new LogDesk({ segmentBytes: 300 });
     for (let at = 0; at < 12; at++) desk.append();
     desk.driver.run(desk.log.close());
@@ -152,13 +152,13 @@ describe("opening", () => {
     assert.deepEqual([report.tornSegments, desk.log.logEndOffset], [0, 12]);
   });
 
-  it("ends a compaction that had been decided", () => {
+  it("finishes an interrupted swap", () => {
     const desk = new LogDesk({ segmentBytes: 300, cleanupPolicy: ["compact"] });
     for (let at = 0; at < 12; at++) desk.append();
     const [first, second, third] = logNames(desk.names());
     const name = (base: number, suffix: string): string =>
       `${directory}/${String(base).padStart(20, "0")}${suffix}`;
-    // The first two segments became one, of which only the batches 1 and 4 are left.
+    // The first two segments were merged, and only batches 1 and 4 remain.
     const kept = new Uint8Array(Buffer.concat([batchOf(1).bytes, batchOf(4).bytes]));
     desk.files.write(name(first!, ".log.swap"), kept);
     desk.reopen({ recoveryPoint: 12 });
@@ -170,14 +170,14 @@ describe("opening", () => {
 });
 
 describe("removing", () => {
-  it("takes the directory away", () => {
+  it("deletes the directory", () => {
     const desk = new LogDesk({ segmentBytes: 300 });
     for (let at = 0; at < 5; at++) desk.append();
     desk.driver.run(desk.log.remove());
     assert.deepEqual(desk.files.list("/data"), []);
   });
 
-  it("leaves nothing that could be taken for a log when it is interrupted", () => {
+  it("leaves nothing that looks like a log if it's interrupted", () => {
     const desk = new LogDesk();
     desk.append();
     desk.disk.failNext("unlink", "EIO");
@@ -198,8 +198,8 @@ describe("removing", () => {
   });
 });
 
-describe("starting elsewhere", () => {
-  it("forgets everything and goes on from the new offset", () => {
+describe("truncateFullyAndStartAt", () => {
+  it("removes everything and continues from the new offset", () => {
     const desk = new LogDesk({ segmentBytes: 300 });
     for (let at = 0; at < 12; at++) {
       desk.append({ producerId: 5, producerEpoch: 0, baseSequence: at });

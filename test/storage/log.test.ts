@@ -1,5 +1,5 @@
-// What a log does in the cases a random walk seldom meets: full disks, rolls of every kind, retention,
-// old and foreign directories, lookups by time, and how much it asks of the disk.
+// Cases that random tests rarely hit: full disks, each kind of roll, retention, timestamp lookups,
+// and the number of disk operations.
 
 import assert from "node:assert/strict";
 import { describe, it } from "node:test";
@@ -10,7 +10,7 @@ import { batchOf, START_MS } from "../support/log-fixtures.ts";
 import { logNames, LogDesk } from "../support/log-desk.ts";
 
 describe("appending", () => {
-  it("rolls by size, and leaves indexes and a snapshot behind", () => {
+  it("rolls by size, and writes indexes and a snapshot", () => {
     const desk = new LogDesk({ segmentBytes: 500, indexIntervalBytes: 100 });
     for (let at = 0; at < 12; at++) desk.append();
     const bases = logNames(desk.names());
@@ -23,21 +23,21 @@ describe("appending", () => {
     assert.ok(desk.names().includes(`${String(bases.at(-1)).padStart(20, "0")}.snapshot`));
   });
 
-  it("rolls when a batch is later than the segment's first by segment.ms", () => {
+  it("rolls when a batch is more than segment.ms newer than the segment's first", () => {
     const desk = new LogDesk({ segmentMs: 1_000 });
     desk.append({ timestampMs: 5_000 });
     desk.append({ timestampMs: 6_000 });
     assert.equal(desk.log.segmentCount, 1);
     desk.append({ timestampMs: 6_001 });
     assert.deepEqual(logNames(desk.names()), [0, 2]);
-    // The first timestamp is read again after a start.
+    // The first timestamp is reloaded after a restart.
     desk.driver.run(desk.log.close());
     desk.reopen({ cleanStart: true });
     desk.append({ timestampMs: 7_002 });
     assert.deepEqual(logNames(desk.names()), [0, 2, 3]);
   });
 
-  it("rolls by the clock when it is told to, or when records have no time", () => {
+  it("rolls by wall-clock time in rollIfDue, or when records have no timestamps", () => {
     const desk = new LogDesk({ segmentMs: 1_000 });
     desk.append({ timestampMs: -1 });
     desk.nowMs += 1_001;
@@ -70,7 +70,7 @@ describe("appending", () => {
     assert.equal(desk.read(5).length, near.bytes.length, "the next batch after a gap");
   });
 
-  it("takes several batches with one write", () => {
+  it("appends several batches with one write", () => {
     const desk = new LogDesk({ segmentBytes: 1_000 });
     const batches = Array.from({ length: 20 }, (_, offset) => batchOf(offset));
     const asked = desk.count(() => desk.driver.run(desk.log.appendAll(batches, desk.nowMs)));
@@ -79,7 +79,7 @@ describe("appending", () => {
     assert.deepEqual(desk.read(19), batches[19]!.bytes);
   });
 
-  it("writes in one piece what lies in one, however many batches that is", () => {
+  it("writes batches that are adjacent in memory as one chunk", () => {
     const pieces: number[] = [];
     const below = memoryDisk();
     const noted: Disk = {
@@ -104,7 +104,7 @@ describe("appending", () => {
     assert.deepEqual(desk.read(300), apart.bytes);
   });
 
-  it("leaves no part of a batch behind when the disk is full, and goes on when it is not", () => {
+  it("leaves no partial batch on a full disk, and continues once there's space", () => {
     let full = false;
     const roomy = memoryDisk();
     const below: Disk = {
@@ -131,7 +131,7 @@ describe("appending", () => {
     assert.equal(desk.reopen().tornBytes, 0);
   });
 
-  it("says EIO when what was written cannot be cut back", () => {
+  it("fails with EIO if a partial write can't be truncated", () => {
     const desk = new LogDesk();
     desk.disk.failNext("write", "ENOSPC");
     desk.disk.failNext("truncate", "EIO");
@@ -139,7 +139,7 @@ describe("appending", () => {
     assert.equal(desk.fault(desk.log.append(batch.bytes, batch.info, desk.nowMs)), "EIO");
   });
 
-  it("asks one write of the disk", () => {
+  it("needs one disk write per append", () => {
     const desk = new LogDesk();
     desk.append();
     assert.deepEqual(
@@ -150,7 +150,7 @@ describe("appending", () => {
 });
 
 describe("reading", () => {
-  it("goes on where it stopped with one operation, and reads nothing twice", () => {
+  it("continues a sequential read with one operation, and reads nothing twice", () => {
     const desk = new LogDesk({ indexIntervalBytes: 200 });
     for (let at = 0; at < 100; at++) desk.append({ valueBytes: 100 });
     let offset = 0;
@@ -164,7 +164,7 @@ describe("reading", () => {
     assert.equal(desk.log.logEndOffset, 100);
   });
 
-  it("reads a batch larger than was asked for whole, or not at all", () => {
+  it("returns an oversized batch whole or not at all", () => {
     const desk = new LogDesk({ segmentBytes: 10_000_000 });
     desk.append();
     desk.append({ valueBytes: 3_000_000 });
@@ -173,13 +173,13 @@ describe("reading", () => {
     const bytes = desk.driver.run(desk.log.read(1, 1_000, 3, false));
     assert.equal(bytes.length, 0);
     assert.equal(desk.read(2, 1).length, desk.read(0, 1).length);
-    // Over the large one, when the reader has no hint.
+    // Without a hint, the read has to skip the large batch.
     desk.driver.run(desk.log.close());
     desk.reopen({ cleanStart: true });
     assert.equal(desk.read(2, 1).length, desk.read(0, 1).length);
   });
 
-  it("refuses offsets that are not in the log", () => {
+  it("refuses offsets outside the log", () => {
     const desk = new LogDesk();
     for (let at = 0; at < 5; at++) desk.append();
     desk.driver.run(desk.log.advanceLogStart(2, desk.nowMs));
@@ -189,14 +189,14 @@ describe("reading", () => {
     assert.equal(desk.read(5).length, 0);
   });
 
-  it("begins anew when its segment is set aside meanwhile", () => {
+  it("restarts when retention removes its segment during the read", () => {
     const desk = new LogDesk({ segmentBytes: 300, retentionBytes: 100 });
     for (let at = 0; at < 10; at++) desk.append();
     const reading = desk.log.read(0, 100, 10, true);
     const first = reading.next();
     assert.equal(first.done, false);
     desk.driver.run(desk.log.applyRetention(desk.nowMs, 10));
-    // What the disk says to the read that was under way.
+    // The disk's reply to the pending read.
     const missing = { ok: false, fault: "ENOENT", detail: "renamed" };
     assert.throws(
       () => reading.next(missing),
@@ -204,7 +204,7 @@ describe("reading", () => {
     );
   });
 
-  it("hands out buffers of its own", () => {
+  it("returns buffers that the caller owns", () => {
     const desk = new LogDesk();
     desk.append();
     const bytes = desk.read(0);
@@ -213,14 +213,14 @@ describe("reading", () => {
   });
 });
 
-describe("time", () => {
+describe("timestamp lookups", () => {
   const found = (desk: LogDesk, timestamp: number) => {
     const { log } = desk;
     const result = desk.driver.run(log.offsetForTimestamp(timestamp, log.logEndOffset));
     return result === null ? null : [result.offset, result.timestamp, result.leaderEpoch];
   };
 
-  it("finds the record inside the batch, compressed or not", () => {
+  it("find the record inside a batch, compressed or not", () => {
     const desk = new LogDesk({ indexIntervalBytes: 100 });
     for (const compression of ["none", "gzip", "none"] as const) {
       const timestampMs = 1_000 + desk.log.logEndOffset * 10;
@@ -239,7 +239,7 @@ describe("time", () => {
     );
   });
 
-  it("takes one time for all records of a batch with LogAppendTime", () => {
+  it("use one timestamp for a whole batch with LogAppendTime", () => {
     const desk = new LogDesk();
     desk.append({ records: 5, stepMs: 10, timestampMs: 1_000, logAppendTimeMs: 5_000 });
     desk.append({ records: 5, stepMs: 10, timestampMs: 1_000, logAppendTimeMs: 6_000 });
@@ -247,7 +247,7 @@ describe("time", () => {
     assert.deepEqual(found(desk, 5_001), [5, 6_000, 0]);
   });
 
-  it("finds the largest timestamp, the first of equals, in any segment", () => {
+  it("find the first record with the largest timestamp, in any segment", () => {
     const desk = new LogDesk({ segmentBytes: 300 });
     for (const timestampMs of [5, 9, 3, 9, 1, 2, 9, 4]) desk.append({ timestampMs });
     const latest = desk.driver.run(desk.log.maxTimestamp(8));
@@ -257,11 +257,11 @@ describe("time", () => {
     assert.equal(desk.driver.run(new LogDesk().log.maxTimestamp(0)), null);
   });
 
-  it("looks again when a segment is set aside meanwhile", () => {
+  it("retry when retention removes a segment meanwhile", () => {
     const desk = new LogDesk({ segmentBytes: 300, retentionBytes: 300 });
     for (let at = 0; at < 10; at++) desk.append();
     desk.driver.run(desk.log.close());
-    // So that nothing is known of its old segments.
+    // Reopen, so that the old segments' indexes aren't in memory.
     desk.reopen({ cleanStart: true });
     const { log, nowMs } = desk;
     let isAside = false;
@@ -278,7 +278,7 @@ describe("time", () => {
 });
 
 describe("retention", () => {
-  it("removes by time what is past its latest record, and rolls the active segment first", () => {
+  it("removes segments by their latest timestamp, rolling the active one first", () => {
     const desk = new LogDesk({ segmentBytes: 300, retentionMs: 1_000, segmentMs: 1e12 });
     for (let at = 0; at < 8; at++) desk.append({ timestampMs: START_MS + at * 100 });
     desk.nowMs = START_MS + 1_000;
@@ -295,7 +295,7 @@ describe("retention", () => {
     assert.equal(desk.log.logEndOffset, 9);
   });
 
-  it("keeps what lies above the high watermark, and everything without delete", () => {
+  it("keeps data above the high watermark, and everything without the delete policy", () => {
     const desk = new LogDesk({ segmentBytes: 300, retentionMs: 1 });
     for (let at = 0; at < 8; at++) desk.append();
     desk.nowMs += 1e9;
@@ -316,7 +316,7 @@ describe("retention", () => {
     assert.ok(desk.log.sizeBytes >= 700 && desk.log.sizeBytes < 1_100, `${desk.log.sizeBytes}`);
   });
 
-  it("sets files aside and unlinks them after the delay", () => {
+  it("renames files first and unlinks them after the delay", () => {
     const desk = new LogDesk({ segmentBytes: 300, retentionBytes: 300, fileDeleteDelayMs: 500 });
     for (let at = 0; at < 10; at++) desk.append();
     desk.driver.run(desk.log.applyRetention(desk.nowMs, 10));

@@ -4,7 +4,7 @@ import { Prng } from "../../src/base/prng.ts";
 import { looksCorrupted, looksUnwritten } from "../../src/storage/recovery/lost-write.ts";
 import { batchOf } from "../support/log-fixtures.ts";
 
-/** Sectors of a batch at `position` that the disk never got. */
+/** Zeroes the given sectors of a batch at `position`, as if they had never been written. */
 function without(bytes: Uint8Array, position: number, sectors: readonly number[]): Uint8Array {
   const torn = bytes.slice();
   for (let at = 0; at < torn.length; at++) {
@@ -13,8 +13,8 @@ function without(bytes: Uint8Array, position: number, sectors: readonly number[]
   return torn;
 }
 
-describe("a batch whose checksum is wrong", () => {
-  it("was not written when any of its sectors is missing", () => {
+describe("a batch with a wrong checksum", () => {
+  it("counts as unwritten if any of its sectors is missing", () => {
     const prng = new Prng(1);
     for (let round = 0; round < 2_000; round++) {
       const position = prng.below(4_000);
@@ -24,7 +24,7 @@ describe("a batch whose checksum is wrong", () => {
       const last = Math.floor((position + bytes.length - 1) / 512);
       const missing = prng.between(first, last);
       const tail = (position + bytes.length) % 512;
-      // Too little of it to be told from zeros of its own.
+      // Too few bytes to distinguish from the batch's own zeros.
       if (missing === last && tail > 0 && tail < 16) continue;
       if (missing === first && 512 - (position % 512) < 8) continue;
       const torn = without(bytes, position, [missing]);
@@ -34,7 +34,7 @@ describe("a batch whose checksum is wrong", () => {
     }
   });
 
-  it("was written when a bit of it has flipped", () => {
+  it("doesn't count as unwritten if a bit has flipped", () => {
     const prng = new Prng(2);
     const misjudged = { 7: 0, 0: 0 };
     for (let round = 0; round < 4_000; round++) {
@@ -46,11 +46,11 @@ describe("a batch whose checksum is wrong", () => {
       if (looksUnwritten(suspect)) misjudged[fill] += 1;
     }
     assert.equal(misjudged[7], 0);
-    // Records of nothing but zeros, in which the bit happens to stand beside the edge of a sector.
+    // All-zero records can be misjudged if the flipped bit is next to a sector boundary.
     assert.ok(misjudged[0] < 40, `${misjudged[0]} of 2,000`);
   });
 
-  it("has lost its end when the file ends before it does, unless its length is wrong", () => {
+  it("counts as unwritten if the file ends early, unless its length field is corrupt", () => {
     const { bytes } = batchOf(5, { valueBytes: 500, fill: 7 });
     const short = { bytes: bytes.slice(0, 300), position: 77, baseOffset: 5, isFileEnd: true };
     assert.ok(looksUnwritten(short) && !looksCorrupted(short));
@@ -59,7 +59,7 @@ describe("a batch whose checksum is wrong", () => {
     assert.ok(!looksUnwritten(wrong) && looksCorrupted(wrong));
   });
 
-  it("is rotten when it is last and all of it is there", () => {
+  it("counts as corrupted if it's the last batch and complete", () => {
     for (const at of [13, 22, 40, 60, 200]) {
       const { bytes } = batchOf(5, { valueBytes: 500, fill: 7 });
       bytes[at]! ^= 2;

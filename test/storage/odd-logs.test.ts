@@ -1,6 +1,6 @@
-// Logs that hold whatever 64 and 32 bits can hold, under right checksums, and what Kafka 4.3.1 made of them
-// (test/oracle/odd-logs.ts): a log here keeps the same bytes, serves them as they are and finds the same
-// records by time. It goes on in them, and compacts them.
+// Logs with extreme 32-bit and 64-bit field values and valid checksums, compared with Kafka 4.3.1
+// (test/oracle/odd-logs.ts). Gofka must keep and serve the same bytes, find the same records by
+// timestamp, and be able to append to and compact them.
 
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
@@ -26,7 +26,7 @@ type OddLog = {
 };
 
 const [LATEST, EARLIEST, MAX_TIMESTAMP] = ["-1", "-2", "-3"];
-/** Others than the sample, as the oracle has made them. */
+/** Set ODD_LOGS to test other output from the oracle. */
 const path = process.env["ODD_LOGS"] ?? new URL("odd-logs.jsonl.gz", import.meta.url);
 const text = gunzipSync(readFileSync(path)).toString();
 const logs = text
@@ -38,7 +38,7 @@ function bytesOf({ segments }: OddLog): Buffer {
   return Buffer.concat(segments.map(({ hex }) => Buffer.from(hex, "hex")));
 }
 
-/** Kafka's files put in the place of a new log's, and opened. */
+/** Opens a log with Kafka's files. */
 function deskWith(log: OddLog, settings: Partial<LogSettings> = {}): LogDesk {
   const desk = new LogDesk({ indexIntervalBytes: 100, ...settings });
   for (const name of desk.names()) desk.files.do("unlink", { path: `${directory}/${name}` });
@@ -63,8 +63,8 @@ function answerOf({ driver, log }: LogDesk, timestamp: string): Answer {
 }
 
 /**
- * Where a header says that there is a later record than there is, Kafka finds nothing: it does not look into the
- * segments behind, and for the latest of all it looks at batches without records, too.
+ * Corrects Kafka's answer. If a header claims a later timestamp than its records have, Kafka finds
+ * nothing: it doesn't search later segments, and its max timestamp includes empty batches.
  */
 function fullAnswer({ driver, log }: LogDesk, answer: Answer): Answer {
   const [asked, offset] = answer;
@@ -82,14 +82,14 @@ function fullAnswer({ driver, log }: LogDesk, answer: Answer): Answer {
   return answer;
 }
 
-describe("a log of odd batches", () => {
-  it("is one that Kafka kept whole", () => {
+describe("a log with extreme field values", () => {
+  it("was fully accepted by Kafka", () => {
     for (const { segments } of logs) {
       for (const { hex, keptBytes } of segments) assert.equal(keptBytes, hex.length / 2);
     }
   });
 
-  it("opens after a crash and after an orderly stop, and is served byte for byte", () => {
+  it("is served byte for byte after a crash and after a clean shutdown", () => {
     for (const log of logs) {
       const desk = deskWith(log);
       for (const cleanStart of [false, true]) {
@@ -105,13 +105,13 @@ describe("a log of odd batches", () => {
     }
   });
 
-  it("finds by time what Kafka finds", () => {
+  it("gives the same timestamp lookups as Kafka", () => {
     for (const [index, log] of logs.entries()) {
       const desk = deskWith(log);
       const expected = log.answers.map((answer) => fullAnswer(desk, answer));
       const found = log.answers.map(([timestamp]) => answerOf(desk, timestamp));
       assert.deepEqual(found, expected, `log ${index}`);
-      // By the index files, too.
+      // Repeat with the index files.
       desk.driver.run(desk.log.close());
       desk.reopen({ cleanStart: true });
       const again = log.answers.map(([timestamp]) => answerOf(desk, timestamp));
@@ -119,7 +119,7 @@ describe("a log of odd batches", () => {
     }
   });
 
-  it("is compacted: the last record of each key stays, with its time", () => {
+  it("keeps each key's last record and timestamp when compacted", () => {
     for (const log of logs) {
       const desk = deskWith(log, { cleanupPolicy: ["compact"] });
       const before = lastOfEachKey(desk);
@@ -131,7 +131,7 @@ describe("a log of odd batches", () => {
     }
   });
 
-  it("is kept by retention as long as its latest time says", () => {
+  it("is retained according to its latest timestamp", () => {
     const nowMs = START_MS + 1e9;
     for (const log of logs.filter(({ segments }) => segments.length === 1)) {
       const desk = deskWith(log, { retentionMs: 1_000 });
@@ -144,14 +144,14 @@ describe("a log of odd batches", () => {
   });
 });
 
-/** What a reader sees of the keys: value and time of the last record of each. */
+/** Returns the offset, timestamp and value of each key's last record. */
 function lastOfEachKey(desk: LogDesk): Map<string, unknown> {
   const latest = new Map<string, unknown>();
   for (const batch of desk.driver.run(batchesOf(desk.log))) {
     for (const { key, value, offset, timestamp } of recordsOf(batch)) {
       if (key === null) continue;
       const name = Buffer.from(key).toString();
-      // A tombstone may go when its time has come.
+      // A tombstone may have expired.
       if (value === null) latest.delete(name);
       else latest.set(name, { offset, timestamp, value });
     }

@@ -1,5 +1,5 @@
-// Segments of records in formats 0 and 1, as a cluster that was upgraded from before 0.11 may have them: they
-// are told for what they are, never cut off, and the log goes on behind them.
+// Segments in formats 0 and 1, from clusters that predate Kafka 0.11. They're reported, never
+// truncated, and the log continues after them.
 
 import assert from "node:assert/strict";
 import { describe, it } from "node:test";
@@ -28,7 +28,7 @@ for (const magic of [0, 1] as const) {
     describe(`a log of format ${magic}, opened after ${cleanStart ? "a stop" : "a crash"}`, () => {
       const old = Buffer.concat([0, 1, 2, 9].map((at) => oldRecord(at, magic, `value ${at}`)));
 
-      it("is kept, is told of, and goes on behind its last offset", () => {
+      it("is kept and reported, and continues after its last offset", () => {
         const desk = new LogDesk();
         desk.files.write(FIRST, old);
         const { damaged, tornBytes } = desk.reopen({ cleanStart, recoveryPoint: 0 });
@@ -46,7 +46,7 @@ for (const magic of [0, 1] as const) {
   }
 }
 
-it("in an old segment behind which there are new ones, a reader is told as well", () => {
+it("reports an old-format segment to readers when newer segments follow it", () => {
   const desk = new LogDesk({ segmentBytes: 200 });
   for (let at = 0; at < 6; at++) desk.append();
   desk.driver.run(desk.log.close());

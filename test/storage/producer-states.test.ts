@@ -32,7 +32,7 @@ function infoOf(baseOffset: number, baseSequence: number, draft: Draft = {}): Ba
   };
 }
 
-/** What the check of a batch comes to, in one word. */
+/** Summarizes the result of checking a batch. */
 function verdict(states: ProducerStates, info: BatchInfo, nowMs = 0): string | number {
   const check = states.check(info, nowMs);
   if (check.kind === "error") return check.code;
@@ -49,7 +49,7 @@ function statesWith(...infos: readonly BatchInfo[]): ProducerStates {
 }
 
 describe("producer states", () => {
-  it("takes what has no producer id, whatever it says", () => {
+  it("accepts any batch without a producer ID", () => {
     const states = new ProducerStates(DAY_MS);
     const plain = infoOf(0, -1, { producerId: -1, producerEpoch: -1 });
     assert.equal(verdict(states, plain), "append");
@@ -58,26 +58,26 @@ describe("producer states", () => {
     assert.equal(states.endOffset, 1);
   });
 
-  it("recognises the last five batches, and tells their first offsets", () => {
+  it("recognizes the last five batches as duplicates and returns their offsets", () => {
     const infos = [0, 1, 2, 3, 4, 5].map((at) => infoOf(at * 10, at * 3, { count: 3 }));
     const states = statesWith(...infos);
     for (const info of infos.slice(1)) {
       assert.equal(verdict(states, { ...info, baseOffset: 99 }), `duplicate of ${info.baseOffset}`);
     }
     assert.equal(verdict(states, infos[0]!), OUT_OF_ORDER_SEQUENCE_NUMBER);
-    // Same first sequence, another last one: not the same batch.
+    // A batch with the same first sequence but a different last one isn't a duplicate.
     const longer = infoOf(99, 15, { count: 4 });
     assert.equal(verdict(states, longer), OUT_OF_ORDER_SEQUENCE_NUMBER);
   });
 
-  it("wants sequences without gaps", () => {
+  it("rejects gaps in the sequence", () => {
     const states = statesWith(infoOf(0, 0, { count: 3 }));
     assert.equal(verdict(states, infoOf(3, 3)), "append");
     assert.equal(verdict(states, infoOf(3, 4)), OUT_OF_ORDER_SEQUENCE_NUMBER);
     assert.equal(verdict(states, infoOf(3, 2)), OUT_OF_ORDER_SEQUENCE_NUMBER);
   });
 
-  it("goes on at 0 after the largest sequence", () => {
+  it("wraps to 0 after the largest sequence number", () => {
     const states = statesWith(infoOf(0, LAST_SEQUENCE));
     assert.equal(verdict(states, infoOf(1, 0)), "append");
     const over = statesWith(infoOf(0, LAST_SEQUENCE - 1, { count: 4 }));
@@ -86,23 +86,23 @@ describe("producer states", () => {
     assert.equal(verdict(over, infoOf(4, LAST_SEQUENCE - 1, { count: 4 })), "duplicate of 0");
   });
 
-  it("takes any sequence from a producer it does not know", () => {
+  it("accepts any sequence from an unknown producer", () => {
     assert.equal(verdict(new ProducerStates(DAY_MS), infoOf(0, 1234)), "append");
   });
 
-  it("fences older epochs, and begins newer ones at 0", () => {
+  it("fences older epochs, and requires a new epoch to start at 0", () => {
     const states = statesWith(infoOf(0, 0, { producerEpoch: 3 }));
     assert.equal(verdict(states, infoOf(1, 1, { producerEpoch: 2 })), INVALID_PRODUCER_EPOCH);
     assert.equal(verdict(states, infoOf(1, 1, { producerEpoch: 4 })), OUT_OF_ORDER_SEQUENCE_NUMBER);
     const next = infoOf(1, 0, { producerEpoch: 4 });
     assert.equal(verdict(states, next), "append");
     states.update(next, 0);
-    // Sequence 0 of the epoch before is not a duplicate of this one's.
+    // Sequence 0 of the previous epoch isn't a duplicate of this epoch's.
     assert.equal(verdict(states, infoOf(2, 0, { producerEpoch: 3 })), INVALID_PRODUCER_EPOCH);
     assert.equal(verdict(states, infoOf(2, 0, { producerEpoch: 4 })), "duplicate of 1");
   });
 
-  it("forgets producers that are idle too long, by the wall clock and not by record time", () => {
+  it("expires idle producers by wall-clock time, not record time", () => {
     const states = new ProducerStates(DAY_MS);
     states.update(infoOf(0, 0, { maxTimestamp: 5 }), 1_000);
     const late = infoOf(1, 77);
@@ -113,7 +113,7 @@ describe("producer states", () => {
     assert.equal(states.size, 0);
   });
 
-  it("knows where the oldest open transaction began", () => {
+  it("tracks the first offset of the oldest open transaction", () => {
     const open = { isTransactional: true };
     const states = statesWith(
       infoOf(0, 0, { ...open, producerId: 1 }),
@@ -129,13 +129,13 @@ describe("producer states", () => {
     states.update(infoOf(4, -1, { ...marker, producerId: 2 }), 0, commit);
     assert.equal(states.transactions.open().length, 0);
     assert.equal(verdict(states, infoOf(5, 2, { producerId: 1 })), "append");
-    // A transaction that is open keeps its producer from being forgotten.
+    // A producer with an open transaction doesn't expire.
     states.update(infoOf(5, 2, { ...open, producerId: 1 }), 0);
     assert.equal(states.removeExpired(10 * DAY_MS), 1);
     assert.equal(states.transactions.firstOpen?.firstOffset, 5);
   });
 
-  it("comes back from a snapshot with the last batch of each producer", () => {
+  it("restores each producer's last batch from a snapshot", () => {
     const states = statesWith(
       infoOf(0, 0, { count: 2 }),
       infoOf(2, 2, { count: 3 }),
@@ -151,7 +151,7 @@ describe("producer states", () => {
     assert.deepEqual(loaded.snapshot(), states.snapshot());
   });
 
-  it("refuses a snapshot of another log, and keeps what it had", () => {
+  it("rejects another log's snapshot and keeps its state", () => {
     const states = statesWith(infoOf(0, 0));
     const other = statesWith(infoOf(50, 0));
     assert.ok(!states.load(other.snapshot(), 10, 0).ok);
@@ -159,8 +159,8 @@ describe("producer states", () => {
     assert.equal(verdict(states, infoOf(1, 0)), "duplicate of 0");
   });
 
-  it("takes each batch of a producer that retries exactly once, in order", () => {
-    // A client with five in flight sends any of them again, at any time.
+  it("accepts each batch of a retrying producer exactly once, in order", () => {
+    // A client with five batches in flight can resend any of them at any time.
     fc.assert(
       fc.property(fc.array(fc.nat(4), { maxLength: 200 }), fc.nat(3), (choices, wrap) => {
         const states = new ProducerStates(DAY_MS);

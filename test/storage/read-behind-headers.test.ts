@@ -1,4 +1,4 @@
-// Compaction can leave nothing of a segment but a header. A read that finds it goes on behind it.
+// Compaction can reduce a segment to an empty batch. A read must continue past it.
 
 import assert from "node:assert/strict";
 import { it } from "node:test";
@@ -6,8 +6,8 @@ import { recordCountOf, recordsFrom } from "../../protocol/src/kafka/record-batc
 import { compact, keyedBatch } from "../support/compaction-fixtures.ts";
 import { LogDesk } from "../support/log-desk.ts";
 
-it("answers a read of headers alone with records as well, where there are any", () => {
-  // A segment holds one batch.
+it("reads past empty batches until it finds records", () => {
+  // Each segment holds one batch.
   const desk = new LogDesk({ cleanupPolicy: ["compact"], segmentBytes: 120 });
   const { driver, log } = desk;
   for (const text of ["a1", "a2", "a3", "a4", "z1", "z2"]) {
@@ -17,7 +17,7 @@ it("answers a read of headers alone with records as well, where there are any", 
   driver.run(compact(log, desk.nowMs));
   const read = (offset: number, maxBytes = 1_000) =>
     driver.run(log.read(offset, maxBytes, log.logEndOffset, true));
-  // A consumer that gets none takes them for the end of what there is (Java's poll).
+  // Java's poll treats a response without records as the end of the data.
   const offsets = [...recordsFrom(read(0), 0)].map(({ offset }) => offset);
   assert.deepEqual(offsets, [3]);
   assert.equal(recordCountOf(read(0, 10)), 0, "no further than it was asked for");

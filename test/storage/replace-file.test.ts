@@ -8,7 +8,7 @@ const path = "/data/file";
 const bytesOf = (text: string): Uint8Array => new TextEncoder().encode(text);
 
 describe("replacing a file", () => {
-  it("leaves the old content or the new when the power is cut before any operation", () => {
+  it("leaves the old or the new content after a power failure at any point", () => {
     const seen = new Set<string>();
     for (let seed = 0; seed < 60; seed++) {
       for (let operation = 0; operation <= 8; operation++) {
@@ -32,7 +32,7 @@ describe("replacing a file", () => {
     assert.equal(seen.size, 2);
   });
 
-  it("goes over what an earlier attempt has left", () => {
+  it("overwrites a temporary file from an earlier attempt", () => {
     const { start } = benchOf(1);
     const driver = start();
     driver.run(disk("create", { path: `${path}.tmp` }));

@@ -1,5 +1,5 @@
-// A producer that has not heard the answers to its last five batches sends them again, also to a node that has
-// been restarted meanwhile, however it ended: every one is known, with the offset it got first.
+// A producer may resend its last five batches, even after the node has restarted or crashed. Each
+// must be recognized as a duplicate, with its original offset.
 
 import assert from "node:assert/strict";
 import { describe, it } from "node:test";
@@ -12,7 +12,7 @@ import { batchOf, directory } from "../support/log-fixtures.ts";
 
 const DAY_MS = 24 * 3_600_000;
 
-/** Three producers that write in turns, and what each has written last. */
+/** Three producers that take turns writing, and their latest batches. */
 class Writers {
   readonly desk: LogDesk;
   readonly last = new Map<number, BatchInfo[]>();
@@ -38,7 +38,7 @@ class Writers {
     }
   }
 
-  /** As if each had been sent again. */
+  /** Checks that each remembered batch would be detected as a duplicate. */
   check(): void {
     const { log, nowMs } = this.desk;
     for (const batches of this.last.values()) {
@@ -79,13 +79,13 @@ const restarts: readonly Restart[] = [
 const logs: readonly (readonly [kind: string, Partial<LogSettings>, valueBytes: number])[] = [
   ["in a small segment", {}, 20],
   ["in many segments", { segmentBytes: 400 }, 20],
-  // Of these only the end is read at a start.
+  // Startup only reads the tail of a large segment.
   ["in a large segment", { segmentBytes: 1e8 }, 30_000],
 ];
 
 for (const [how, restart] of restarts) {
   for (const [kind, settings, valueBytes] of logs) {
-    it(`batches ${kind} are known again after ${how}, and after the next one`, () => {
+    it(`detects duplicates ${kind} after ${how}, twice in a row`, () => {
       const writers = new Writers(settings);
       for (const batches of [40, 1, 0, 7, 25]) {
         writers.write(batches, valueBytes);
@@ -97,7 +97,7 @@ for (const [how, restart] of restarts) {
   }
 }
 
-it("a small log has no file more for them, and they are known when it has grown", () => {
+it("skips the .producers file for a small log, and still detects duplicates once it grows", () => {
   const writers = new Writers({ segmentBytes: 1e8 });
   const { desk } = writers;
   writers.write(40);
@@ -106,7 +106,7 @@ it("a small log has no file more for them, and they are known when it has grown"
   desk.reopen({ cleanStart: true });
   writers.write(1);
   desk.driver.run(desk.log.checkpoint());
-  // By others, so that of the three little is in what a start reads.
+  // Append other data, so that startup rescans almost none of the three producers' batches.
   for (let at = 0; at < 20; at++) desk.append({ valueBytes: 60_000 });
   for (const _ of ["a checkpoint", "and the next"]) {
     desk.driver.run(desk.log.checkpoint());
@@ -116,7 +116,7 @@ it("a small log has no file more for them, and they are known when it has grown"
   }
 });
 
-it("they are known when nothing was written between a checkpoint and the end of its segment", () => {
+it("detects duplicates when a segment rolls right after a checkpoint", () => {
   const writers = new Writers();
   const { desk } = writers;
   writers.write(40);
@@ -128,7 +128,7 @@ it("they are known when nothing was written between a checkpoint and the end of 
   writers.check();
 });
 
-describe("after an orderly stop", () => {
+describe("after a clean shutdown", () => {
   const stopped = (valueBytes = 20, seed = 1): Writers => {
     const writers = new Writers({ segmentBytes: 1e8 }, seed);
     writers.write(40, valueBytes);
@@ -136,7 +136,7 @@ describe("after an orderly stop", () => {
     return writers;
   };
 
-  it("they are known though their segments have been deleted", () => {
+  it("detects duplicates whose segments were deleted", () => {
     const writers = new Writers({ segmentBytes: 400 });
     writers.write(40);
     const { desk } = writers;
@@ -146,7 +146,7 @@ describe("after an orderly stop", () => {
     writers.check();
   });
 
-  it("they are known though compaction has left little of them", () => {
+  it("detects duplicates that compaction has mostly removed", () => {
     const writers = new Writers({ segmentBytes: 400, cleanupPolicy: ["compact"] });
     writers.write(40);
     const { desk } = writers;
@@ -157,7 +157,7 @@ describe("after an orderly stop", () => {
     writers.check();
   });
 
-  it("the file of earlier batches is not believed beside another snapshot", () => {
+  it("ignores a .producers file that belongs to another snapshot", () => {
     const ours = stopped(30_000);
     const { desk } = ours;
     const foreign = stopped(30_000, 2).desk;
@@ -171,7 +171,7 @@ describe("after an orderly stop", () => {
     }
   });
 
-  it("a damaged file of earlier batches is let be, and one without its snapshot goes", () => {
+  it("ignores a corrupt .producers file, and deletes one without a snapshot", () => {
     for (const spoil of [
       (bytes: Uint8Array) => bytes.subarray(0, 20),
       (bytes: Uint8Array) => bytes.fill(0xff, 30, 31),
@@ -191,7 +191,7 @@ describe("after an orderly stop", () => {
     assert.ok(desk.names().every((each) => !each.endsWith(".producers")));
   });
 
-  it("of a Kafka, or a version without that file, they are known as far as the log is read", () => {
+  it("detects duplicates in the rescanned range without a .producers file, as after Kafka", () => {
     const writers = stopped();
     const { desk } = writers;
     for (const name of desk.names().filter((each) => each.endsWith(".producers"))) {

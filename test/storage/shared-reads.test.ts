@@ -1,4 +1,4 @@
-// Many readers at one place of a log: one of them reads the file for all.
+// When many readers are at the same position, one of them reads the file for all.
 
 import assert from "node:assert/strict";
 import type { TestContext } from "node:test";
@@ -21,7 +21,7 @@ function readsOf(asked: readonly string[]): number {
   return asked.filter((each) => each === "read").length;
 }
 
-/** Rounds of one append that each of them reads; how often the file was read in the last one. */
+/** Runs rounds of one append and a read by each reader. Returns the last round's disk reads. */
 function follow(desk: LogDesk, readers: number, rounds: number): number {
   let reads = 0;
   for (let round = 0; round < rounds; round++) {
@@ -37,14 +37,14 @@ function follow(desk: LogDesk, readers: number, rounds: number): number {
   return reads;
 }
 
-describe("readers of the same place", () => {
-  it("read the file once when they are many, each for itself when they are two", () => {
+describe("readers at the same position", () => {
+  it("share one disk read if there are many, but not if there are two", () => {
     assert.equal(follow(new LogDesk(), READERS, 10), 1);
     assert.equal(follow(new LogDesk(), 2, 30), 2);
     assert.equal(follow(new LogDesk(), 1, 30), 1);
   });
 
-  it("are handed bytes that are told to be shared, and one alone its own", () => {
+  it("get buffers marked as shared, unlike a single reader", () => {
     const desk = new LogDesk();
     follow(desk, READERS, 10);
     const offset = desk.log.logEndOffset - 1;
@@ -54,18 +54,18 @@ describe("readers of the same place", () => {
     assert.equal(alone.log.isShared(alone.read(0)), false);
   });
 
-  it("see what was written after the end was cut off", () => {
+  it("see new data after a truncation", () => {
     const desk = new LogDesk();
     follow(desk, READERS, 10);
     const cut = desk.log.logEndOffset - 1;
     desk.driver.run(desk.log.truncateTo(cut, desk.nowMs));
     desk.append({ fill: 77 });
-    // Who reads what is before it knows where it begins.
+    // Reading the previous batch leaves a position hint for this one.
     desk.read(cut - 1, 1);
     assert.deepEqual(desk.read(cut), batchOf(cut, { fill: 77 }).bytes);
   });
 
-  it("see the records of a log that was made anew in the same place", () => {
+  it("see new data after the whole log is rewritten", () => {
     const desk = new LogDesk();
     follow(desk, READERS, 10);
     desk.driver.run(desk.log.truncateTo(0, desk.nowMs));
@@ -76,15 +76,15 @@ describe("readers of the same place", () => {
   });
 });
 
-describe("buffers of what was read for many", () => {
-  /** Rounds of one batch that all read; each reader recycles but those who hold what they have. */
+describe("shared read buffers", () => {
+  /** Runs rounds in which all readers read one batch, and recycle it unless `holds` is true. */
   function follow(
     t: TestContext,
     rounds: number,
     holds: (round: number, reader: number) => boolean,
   ) {
     const disk = realDisk({ inlineBytesMax: Infinity });
-    // All else is answered on the spot.
+    // All other operations complete inline.
     const submit: Disk["submit"] = (request, done) =>
       request.operation === "syncDirectory" || request.operation === "datasync"
         ? success(null)
@@ -110,20 +110,20 @@ describe("buffers of what was read for many", () => {
     return { held, buffers: buffers.size };
   }
 
-  it("are read into again when all have recycled them", (t) => {
+  it("are reused once all readers have recycled them", (t) => {
     const { buffers } = follow(t, 60, () => false);
     assert.ok(buffers <= 2 * READERS, `${buffers} buffers in 60 rounds`);
   });
 
-  it("stay as they are for as long as one has not", (t) => {
+  it("aren't overwritten while a reader still holds them", (t) => {
     const { held, buffers } = follow(t, 60, (round, reader) => round % 3 === 0 && reader === 7);
     assert.ok(buffers >= held.length);
     for (const { bytes, like } of held) assert.ok(Buffer.from(bytes).equals(like));
   });
 });
 
-describe("what is kept for others", () => {
-  it("is bounded over all logs, the least recent goes first", () => {
+describe("the shared read cache", () => {
+  it("has one size limit for all logs, and evicts the oldest entry", () => {
     const kept = new SharedReads(300);
     const segments = [0, 1, 2].map((base) => new Segment("/t-0", base, 0, 0));
     const { bytes } = batchOf(0);
@@ -133,12 +133,12 @@ describe("what is kept for others", () => {
     assert.equal(kept.bytesUsed, 240);
     assert.equal(kept.find(segments[0]!, 0, 120), undefined);
     assert.deepEqual(kept.find(segments[2]!, 0, 120)?.subarray(0, bytes.length), bytes);
-    // Larger than all that may be kept.
+    // Larger than the whole cache.
     kept.keep(segments[1]!, 0, new Uint8Array(301));
     assert.equal(kept.bytesUsed, 0);
   });
 
-  it("is found only where a whole batch begins", () => {
+  it("only returns ranges that start with a whole batch", () => {
     const kept = new SharedReads();
     const segment = new Segment("/t-0", 0, 0, 0);
     const { bytes } = batchOf(0);
@@ -150,7 +150,7 @@ describe("what is kept for others", () => {
     assert.equal(kept.find(segment, 999, 100), undefined);
   });
 
-  it("is not found where there is more by now", () => {
+  it("misses if the requested range is longer than the cached one", () => {
     const kept = new SharedReads();
     const segment = new Segment("/t-0", 0, 0, 0);
     const { bytes } = batchOf(0);
@@ -158,7 +158,7 @@ describe("what is kept for others", () => {
     assert.equal(kept.find(segment, 0, bytes.length + 1), undefined);
   });
 
-  it("is not worth it for reads of a megabyte and more", () => {
+  it("skips reads larger than 1 MiB", () => {
     const crowd = new ReadCrowd();
     for (let n = 0; n < 100; n++) crowd.reads(0, 4_096);
     assert.equal(crowd.reads(0, 1024 * 1024), true);

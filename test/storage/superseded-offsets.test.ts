@@ -1,4 +1,4 @@
-// What is known by offset is what the map knows by key, whatever is in the log.
+// The offset bitmaps must give the same decisions as the key map, for any log.
 
 import assert from "node:assert/strict";
 import { describe, it } from "node:test";
@@ -44,7 +44,7 @@ function mapped(batch: Uint8Array, count: number, bytesMax: number) {
 }
 
 describe("superseded offsets", () => {
-  it("leave what the map leaves", () => {
+  it("keep the same records as the key map", () => {
     const drawn: fc.Arbitrary<Drawn> = fc.record({
       key: fc.option(fc.constantFrom("a", "b", "c", "d")),
       isTombstone: fc.boolean(),
@@ -59,7 +59,7 @@ describe("superseded offsets", () => {
           timestampMs: deleteHorizonMs ?? 3_000 + at,
         }));
         const batch = buildBatch(drafts, { baseOffset: FROM });
-        // As a batch has it whose tombstones may go from that time on.
+        // Set the batch's delete horizon flag.
         if (deleteHorizonMs !== undefined) batch[22]! |= 0x40;
         stampCrc(batch);
         const { digests, rules } = mapped(batch, all.length, 1e6);
@@ -73,7 +73,7 @@ describe("superseded offsets", () => {
     );
   });
 
-  it("know nothing of batches that begin before, end behind, or have gaps", () => {
+  it("don't cover batches that are partly out of range or have gaps", () => {
     const drafts = [0, 1, 2].map(() => ({ key: null, value: null, timestampMs: 1 }));
     const batchAt = (baseOffset: number) => buildBatch(drafts, { baseOffset });
     const superseded = new SupersededOffsets(FROM, FROM + 10, 1e6);

@@ -19,7 +19,7 @@ function append(driver: Driver, log: Log, count: number): void {
   }
 }
 
-/** A log whose second half met a failed sync; then the process ended and another one opened it. */
+/** Fails the sync of a log's second half, kills the process, and reopens the log. */
 function reopened(seed: number, marked: boolean, mayLackMark = false) {
   const bench = benchOf(seed);
   const first = bench.start();
@@ -29,7 +29,7 @@ function reopened(seed: number, marked: boolean, mayLackMark = false) {
   append(first, log, 10);
   bench.sim.failNext(isSync, "EIO");
   assert.equal(first.try(log.sync())?.ok, false);
-  // The sync that failed has left the mark.
+  // The failed sync has left the mark.
   if (!marked) first.run(unlinkIfThere(`${directory}/${SUSPECT_TAIL_FILE}`));
   bench.sim.kill();
   const second = bench.start();
@@ -44,14 +44,14 @@ function endAfterPowerCut({ sim, start }: ReturnType<typeof benchOf>): number {
 }
 
 describe("suspect tail", () => {
-  it("outlives a power cut once it has been written again", () => {
+  it("survives a power failure after it has been rewritten", () => {
     const ends = new Set<number>();
     for (let seed = 1; seed <= 20; seed++) {
       const { bench, end } = reopened(seed, true);
       ends.add(end);
       assert.equal(endAfterPowerCut(bench), end, `seed ${seed}`);
     }
-    // The system drops the pages, or does not: both were met.
+    // The seeds cover both cases: the OS drops the pages, or keeps them.
     assert.deepEqual(ends, new Set([10, 20]));
   });
 
@@ -62,26 +62,26 @@ describe("suspect tail", () => {
     assert.ok(lost.length > 0);
   });
 
-  it("needs no mark where a log may lack it", () => {
+  it("is rewritten without a mark if mayLackMark is set", () => {
     for (let seed = 1; seed <= 20; seed++) {
       const { bench, end } = reopened(seed, false, true);
       assert.equal(endAfterPowerCut(bench), end, `seed ${seed}`);
     }
   });
 
-  it("is not synced a second time by the process that has failed to", () => {
+  it("is never synced again by the process whose sync failed", () => {
     const bench = benchOf(1);
     const driver = bench.start();
     const log = driver.run(Log.create(optionsOf()));
     append(driver, log, 10);
     bench.sim.failNext(isSync, "EIO");
     assert.equal(driver.try(log.sync())?.ok, false);
-    // The system would say yes, and lie.
+    // The OS would falsely report success.
     for (const again of [log.sync(), log.close()]) assert.equal(driver.try(again)?.ok, false);
     assert.equal(log.recoveryPoint, 0);
   });
 
-  it("is left alone where all is known to be on disk", () => {
+  it("isn't rewritten if everything is known to be on disk", () => {
     const bench = benchOf(1);
     const first = bench.start();
     const log = first.run(Log.create(optionsOf()));
@@ -97,7 +97,7 @@ describe("suspect tail", () => {
     assert.deepEqual(writes, []);
   });
 
-  it("is no longer suspect afterwards", () => {
+  it("loses its mark after the rewrite", () => {
     const { bench } = reopened(1, true);
     assert.equal(
       bench.sim.paths().some((path) => path.endsWith(SUSPECT_TAIL_FILE)),
@@ -105,7 +105,7 @@ describe("suspect tail", () => {
     );
   });
 
-  it("is read and written through buffers that are used again", () => {
+  it("recycles the buffers used for the rewrite", () => {
     const bench = benchOf(1);
     const first = bench.start();
     const log = first.run(Log.create(optionsOf()));
@@ -118,7 +118,7 @@ describe("suspect tail", () => {
     const reads = second.requests.flatMap(({ operation, args }) =>
       operation === "read" && args.path.endsWith(".log") ? [args.length] : [],
     );
-    // Once to be checked, once to be written.
+    // One read for recovery, and one for the rewrite.
     assert.equal(sum(reads), 2 * bytes.length);
     assert.deepEqual(second.recycled, reads);
   });

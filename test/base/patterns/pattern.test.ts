@@ -66,7 +66,7 @@ describe("a subscription pattern", () => {
     });
   }
 
-  test("what is no pattern is told in RE2's words", () => {
+  test("reports RE2's errors for invalid patterns", () => {
     const problems: readonly (readonly [text: string, problem: string])[] = [
       ["(ab", "missing closing ): `(ab`"],
       ["ab)", "unexpected ): `)`"],
@@ -86,18 +86,18 @@ describe("a subscription pattern", () => {
     for (const [text, problem] of problems) assert.equal(problemOf(text), problem, text);
   });
 
-  test("size and depth are bounded", () => {
+  test("limits size and nesting depth", () => {
     assert.equal(problemOf("((a{100}){100}){100}"), "expression is too large");
     assert.equal(problemOf("(".repeat(10_000)), "expression nests too deeply");
     assert.equal(problemOf("a".repeat(30_000)), "expression is too large");
   });
 
-  test("time is linear where others go astray", () => {
+  test("matches in linear time where backtracking engines blow up", () => {
     const pattern = compile("(a*)*(a|aa)+(.*.*)*b");
     assert.equal(pattern.matches("a".repeat(5000)), false);
   });
 
-  test("agrees with JavaScript's engine where both speak the same language", () => {
+  test("agrees with JavaScript's engine on their common syntax", () => {
     const atom = fc.constantFrom("a", "b", ".", "-", "[ab]", "[^a]", "\\w", "\\d", "\\.", "^", "$");
     const { node } = fc.letrec<{ node: string }>((tie) => ({
       node: fc.oneof(

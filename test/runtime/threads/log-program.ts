@@ -1,4 +1,4 @@
-// Started by log.test.ts: workers that log a lot and die in the middle of it.
+// Started by log.test.ts. Its workers log many lines and then die.
 
 import type { RunningWorker } from "../../../src/runtime/ports.ts";
 import type { CreateWorker } from "../../../src/runtime/threads/worker-module.ts";

@@ -21,7 +21,7 @@ function run(mode: string): { stdout: string; lines: string[] } {
 }
 
 describe("log", () => {
-  it("loses no line of a thread that dies, writes JSON, and leaves stdout alone", () => {
+  it("writes JSON to stderr only, and loses no lines from a dying thread", () => {
     const { stdout, lines } = run("json");
     assert.equal(stdout, "");
     const events = lines.map((line) => JSON.parse(line) as Record<string, unknown>);
@@ -46,14 +46,14 @@ describe("log", () => {
     assert.equal(rest["level"], "warn");
   });
 
-  it("writes lines for people when asked to", () => {
+  it("writes readable text in pretty mode", () => {
     const { lines } = run("pretty");
     const told = lines.filter((line) => /INFO.*line/.test(line));
     assert.equal(told.length, 1000);
   });
 });
 
-/** Where nothing can be written, and why. */
+/** Ways to open a descriptor that can't be written to. */
 const unwritable: Readonly<Record<string, (directory: string) => number>> = {
   "a disk that is full": () => openSync("/dev/full", "w"),
   "a pipe whose reader has gone": (directory) => {
@@ -73,10 +73,10 @@ function makePipe(directory: string): string {
   return path;
 }
 
-describe("a log that cannot be written", { skip: process.platform !== "linux" }, () => {
+describe("an unwritable log", { skip: process.platform !== "linux" }, () => {
   for (const [what, open] of Object.entries(unwritable)) {
     for (const mode of ["json", "pretty"]) {
-      it(`ends nobody: ${what}, ${mode}`, (t) => {
+      it(`doesn't end the process: ${what}, ${mode}`, (t) => {
         const stderr = open(scratchDirectory(t));
         t.after(() => closeSync(stderr));
         const stdio = ["ignore", "pipe", stderr] as const;
@@ -86,7 +86,7 @@ describe("a log that cannot be written", { skip: process.platform !== "linux" },
     }
   }
 
-  it("leaves a node serving, even where stdout cannot be written either", async (t) => {
+  it("keeps a node serving, even if stdout is unwritable too", async (t) => {
     const port = await freePort();
     const main = fileURLToPath(new URL("../../../src/main.ts", import.meta.url));
     const start = ["start", "--port", String(port), "--data-dir", scratchDirectory(t)];

@@ -1,12 +1,12 @@
-// A thread that has made a heap of garbage and says what became of it: when it has shrunk, or when that
-// should have been long ago. `busy`: it works all the while, but makes no garbage.
+// A thread that creates garbage, then reports its heap size once the heap has shrunk or `waitMs`
+// has passed. With `busy`, it keeps working without allocating.
 
 import { getHeapStatistics } from "node:v8";
 import { parentPort, workerData } from "node:worker_threads";
 import { shrinkHeapAfterStart } from "../../../src/runtime/threads/memory-after-start.ts";
 
 export type How = { readonly waitMs: number; readonly busy?: true };
-/** Bytes of the heap. */
+/** Heap sizes in bytes. */
 export type Seen = { readonly before: number; readonly after: number };
 
 const OBJECTS = 500_000;

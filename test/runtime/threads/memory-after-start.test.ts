@@ -14,19 +14,19 @@ async function seenIn(t: TestContext, how: How): Promise<Seen> {
   return seen;
 }
 
-describe("memory after the start", () => {
-  it("is left alone in a process that has not allowed it", async (t) => {
+describe("the heap after startup", () => {
+  it("isn't shrunk unless the process allows it", async (t) => {
     const seen = await seenIn(t, { waitMs: 2_000 });
     assert.ok(seen.after > seen.before / 2, JSON.stringify(seen));
   });
 
-  it("goes back to the system once there is nothing to do", async (t) => {
+  it("is shrunk once the thread is idle", async (t) => {
     allowHeapShrinking();
     const seen = await seenIn(t, { waitMs: 20_000 });
     assert.ok(seen.after <= seen.before / 2, JSON.stringify(seen));
   });
 
-  it("is left alone where there is work from the start", async (t) => {
+  it("isn't shrunk if the thread stays busy", async (t) => {
     allowHeapShrinking();
     const seen = await seenIn(t, { waitMs: 2_000, busy: true });
     assert.ok(seen.after > seen.before / 2, JSON.stringify(seen));

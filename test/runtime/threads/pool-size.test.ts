@@ -1,4 +1,4 @@
-// The size of the process's thread pool, which a program may still settle, or not, according to its Node.js.
+// Sizing libuv's thread pool, which only some Node.js versions allow from inside the process.
 
 import { strict as assert } from "node:assert";
 import { execFileSync } from "node:child_process";
@@ -20,10 +20,10 @@ function sizes(environment: Readonly<Record<string, string>>): unknown {
   return JSON.parse(execFileSync(process.execPath, words, { env, encoding: "utf8" }));
 }
 
-it("is as large as asked for, and known before it is used", () => {
+it("has the requested size, which is known before first use", () => {
   assert.deepEqual(sizes({}), [9, 9]);
 });
 
-it("is as large as the environment says", () => {
+it("takes its size from UV_THREADPOOL_SIZE if that's set", () => {
   assert.deepEqual(sizes({ UV_THREADPOOL_SIZE: "6" }), [6, 6]);
 });

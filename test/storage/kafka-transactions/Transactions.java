@@ -1,6 +1,7 @@
-// Three transactional producers and a plain one write to one partition in turns; some transactions are committed, some
-// aborted, and one is left open. Then tells what a read_committed consumer gets, a line each: offset and value.
-// Arguments: bootstrap server, seed, steps. Without the last two it only reads.
+// Three transactional producers and a plain one take turns writing to one partition. Some
+// transactions commit, some abort, and one stays open. Then prints the offset and value of each
+// record that a read_committed consumer gets.
+// Arguments: bootstrap server, seed, steps. Without the last two, it only reads.
 
 import java.time.Duration;
 import java.util.List;
@@ -19,7 +20,7 @@ import org.apache.kafka.common.serialization.StringSerializer;
 
 public class Transactions {
   static final String TOPIC = "log";
-  /** Of a segment, by the time of its records. */
+  /** Segment length in record time. */
   static final int SEGMENT_MS = 40;
 
   static KafkaProducer<String, String> producer(String server, String id) {
@@ -35,7 +36,7 @@ public class Transactions {
     if (words.length > 1) write(words[0], new Random(Long.parseLong(words[1])), Integer.parseInt(words[2]));
     read(words[0]);
     System.out.flush();
-    // Not in good order: the last transaction is not to be aborted.
+    // Skip the clean shutdown, which would abort the last transaction.
     Runtime.getRuntime().halt(0);
   }
 
@@ -62,7 +63,7 @@ public class Transactions {
       if (random.nextInt(6) == 0) Thread.sleep(SEGMENT_MS + 10);
     }
     for (var who = 1; who < producers.size(); who++) {
-      // The last one stays open, and there is something behind it.
+      // Leave the last transaction open, with records after it.
       if (!isOpen[who]) producers.get(who).beginTransaction();
       producers.get(who).send(new ProducerRecord<>(TOPIC, 0, "k", who + "/last"));
       producers.get(who).flush();

@@ -1,9 +1,9 @@
-// Has real Kafka 4.3.1 write a log with committed, aborted and open transactions, and writes down its files and what
-// a `read_committed` consumer gets of them: log.json.gz.
+// Makes Kafka 4.3.1 write a log with committed, aborted and open transactions. Saves its files, and
+// what a `read_committed` consumer gets, to log.json.gz.
 //
 //   node test/storage/kafka-transactions/record.ts [SEED] [STEPS] [FILE]
 //
-// Needs Java and Maven's artifacts.
+// Requires Java and the Maven artifacts.
 
 import { spawnSync } from "node:child_process";
 import { readdirSync, readFileSync, writeFileSync } from "node:fs";

@@ -1,4 +1,4 @@
-// Which part of a process's file descriptors is for files, and which for connections.
+// How file descriptors are divided between files and connections.
 
 import assert from "node:assert/strict";
 import { writeFileSync } from "node:fs";
@@ -9,7 +9,7 @@ import { scratchDirectory } from "../../support/scratch.ts";
 
 describe("file descriptors", () => {
   for (const limit of [160, 1_024, 20_000, 1_048_576]) {
-    it(`${limit} of them are enough for files and for connections`, () => {
+    it(`are enough for both files and connections with a limit of ${limit}`, () => {
       for (const workers of [1, 2]) {
         const { openFilesMax, connectionsMax } = shareDescriptors(limit, workers);
         assert.ok(openFilesMax >= 16 && openFilesMax <= 1_024);
@@ -19,14 +19,14 @@ describe("file descriptors", () => {
     });
   }
 
-  it("are as many as one likes where the system sets no limit, or does not tell", () => {
+  it("allow unlimited connections if the limit is infinite or unknown", () => {
     assert.deepEqual(shareDescriptors(Infinity, 3), {
       openFilesMax: 1_024,
       connectionsMax: Infinity,
     });
   });
 
-  it("are counted by the soft limit", (t) => {
+  it("are read from the soft limit", (t) => {
     const file = join(scratchDirectory(t), "limits");
     const line = (soft: string): string => `Max open files            ${soft}     4096    files\n`;
     writeFileSync(file, `Max processes  1  2  processes\n${line("1024")}`);

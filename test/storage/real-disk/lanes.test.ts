@@ -2,7 +2,7 @@ import { strict as assert } from "node:assert";
 import { test } from "node:test";
 import { DiskLanes } from "../../../src/storage/real-disk/lanes.ts";
 
-test("what waits for one disk waits in its lane, and leaves the others their threads", () => {
+test("work for a blocked disk queues in its own lane and doesn't block other disks", () => {
   const lanes = new DiskLanes(["/a", "/b"], 2);
   const begun: string[] = [];
   const ends: (() => void)[] = [];
@@ -17,12 +17,12 @@ test("what waits for one disk waits in its lane, and leaves the others their thr
   assert.deepEqual(begun.slice(4), ["/a/3"]);
 });
 
-test("with one directory all is one lane", () => {
+test("a single root directory gets a single lane", () => {
   const lanes = new DiskLanes(["/a"], 2);
   assert.equal(lanes.of("/a/1"), lanes.of("/elsewhere"));
 });
 
-test("those who wait for the device leave half of the threads to those who copy", () => {
+test("syncs leave half of the threads for writes", () => {
   const lane = new DiskLanes([], 4).of("/a");
   const begun: string[] = [];
   const ends: (() => void)[] = [];
@@ -42,7 +42,7 @@ test("those who wait for the device leave half of the threads to those who copy"
   assert.equal(lane.isBusy, false);
 });
 
-test("a change of names does not queue behind syncs", () => {
+test("a name change doesn't queue behind syncs", () => {
   const lane = new DiskLanes([], 8).of("/a");
   const begun: string[] = [];
   const ends: (() => void)[] = [];
@@ -58,7 +58,7 @@ test("a change of names does not queue behind syncs", () => {
   assert.equal(lane.isBusy, true);
 });
 
-test("files are let go one at a time", () => {
+test("deleted files are closed one at a time", () => {
   const lane = new DiskLanes([], 8).of("/a");
   const ends: (() => void)[] = [];
   for (let file = 0; file < 3; file++) lane.free((ended) => ends.push(ended));

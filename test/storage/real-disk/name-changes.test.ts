@@ -1,5 +1,5 @@
-// What makes, renames and removes files: on the spot while the disk has nothing else to do, and otherwise in
-// the thread pool, in the order in which it was asked.
+// Creating, renaming and removing files: inline on an idle disk, and otherwise in the thread pool,
+// in submission order.
 
 import assert from "node:assert/strict";
 import { existsSync, readdirSync, readFileSync, readlinkSync, writeFileSync } from "node:fs";
@@ -32,8 +32,8 @@ const write = (path: string, length: number): DiskRequest => ({
   args: { path, position: 0, chunks: [new Uint8Array(length).fill(7)] },
 });
 
-describe("changes of names", () => {
-  it("are carried out on the spot while nothing is under way", (t) => {
+describe("name changes", () => {
+  it("run inline while the disk is idle", (t) => {
     const { submit, at } = started(t);
     const args = { path: at("a") };
     assert.ok(submit({ operation: "create", args }).isOnTheSpot);
@@ -44,7 +44,7 @@ describe("changes of names", () => {
     assert.ok(!existsSync(at("b")));
   });
 
-  it("go to the pool beside others, and keep their order on each path", async (t) => {
+  it("run in the pool while the disk is busy, in order for each path", async (t) => {
     const { submit, at } = started(t);
     submit({ operation: "create", args: { path: at("busy") } });
     const busy = submit(write(at("busy"), 64 * INLINE_BYTES_MAX));
@@ -63,7 +63,7 @@ describe("changes of names", () => {
     assert.ok(!existsSync(at("folder")) && !existsSync(at("busy")));
   });
 
-  it("tell what went wrong wherever they were carried out", async (t) => {
+  it("report the same fault inline and in the pool", async (t) => {
     const { submit, at } = started(t);
     submit({ operation: "create", args: { path: at("busy") } });
     const missing: DiskRequest = {
@@ -79,7 +79,7 @@ describe("changes of names", () => {
     }
   });
 
-  it("leave the pages of a large file to the pool", async (t) => {
+  it("close a large unlinked file in the pool", async (t) => {
     if (process.platform !== "linux") return t.skip("there is no /proc");
     const { submit, at } = started(t);
     writeFileSync(at("large"), new Uint8Array(LARGE_BYTES));
@@ -90,7 +90,7 @@ describe("changes of names", () => {
   });
 });
 
-/** By this process, though it has no name any more. */
+/** Whether this process still has the deleted file open. */
 function isHeldOpen(path: string): boolean {
   return readdirSync("/proc/self/fd").some((fd) => {
     try {

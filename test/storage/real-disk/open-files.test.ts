@@ -1,4 +1,4 @@
-// Which open file makes way when there are as many as there may be.
+// Which descriptor is evicted when the cache is full.
 
 import assert from "node:assert/strict";
 import { join } from "node:path";
@@ -9,7 +9,7 @@ import type { OpenFile } from "../../../src/storage/real-disk/open-files.ts";
 import { OpenFiles } from "../../../src/storage/real-disk/open-files.ts";
 import { scratchDirectory } from "../../support/scratch.ts";
 
-/** At most three are open. */
+/** A cache of at most three open files. */
 class Desk {
   readonly files: OpenFiles;
   private readonly directory: string;
@@ -26,14 +26,14 @@ class Desk {
     return this.use(name);
   }
 
-  /** The same as before while it is open. */
+  /** Returns the same object as before, unless the file was evicted. */
   use(name: string): OpenFile {
     return this.files.forWriting(join(this.directory, name));
   }
 }
 
 describe("open files", () => {
-  it("make way when they were not used since the last one did", (t) => {
+  it("are evicted if they weren't used since the last eviction", (t) => {
     const desk = new Desk(t);
     const [one, two, three] = ["one", "two", "three"].map((name) => desk.create(name));
     desk.create("four");
@@ -44,7 +44,7 @@ describe("open files", () => {
     assert.notEqual(desk.use("one"), one);
   });
 
-  it("stay while something written to them is not synced, if others can go", (t) => {
+  it("stay open while they have unsynced writes, if another file can be evicted", (t) => {
     const desk = new Desk(t);
     const [one, two] = ["one", "two", "three"].map((name) => desk.create(name));
     one!.isDirty = true;
@@ -53,7 +53,7 @@ describe("open files", () => {
     assert.notEqual(desk.use("two"), two);
   });
 
-  it("make way all the same when every one of them is in that state", (t) => {
+  it("are evicted anyway if all have unsynced writes", (t) => {
     const desk = new Desk(t);
     const [one, two, three] = ["one", "two", "three"].map((name) => desk.create(name));
     for (const file of [one, two, three]) file!.isDirty = true;

@@ -1,4 +1,4 @@
-// How much room records leave on a disk, and how often it is asked.
+// The disk reserve, and how often free space is checked.
 
 import assert from "node:assert/strict";
 import { describe, it } from "node:test";
@@ -36,9 +36,9 @@ class FullingDisk {
   }
 }
 
-describe("room on a disk", () => {
+describe("the disk reserve", () => {
   for (const totalBytes of [1 * MIB, 48 * MIB, 100_000 * MIB]) {
-    it(`of ${totalBytes / MIB} MiB: records leave a reserve, and the metadata may take it`, () => {
+    it(`is kept from records and available to metadata on a ${totalBytes / MIB} MiB disk`, () => {
       const disk = new FullingDisk(totalBytes);
       const bytes = Math.ceil(totalBytes / 50_000);
       let writes = 0;
@@ -53,7 +53,7 @@ describe("room on a disk", () => {
     });
   }
 
-  it("is asked for by new partitions, segments and what is derived from them", () => {
+  it("applies to new partitions, segments and derived files", () => {
     for (const name of ["log", "index", "timeindex", "snapshot", "log.cleaned"]) {
       assert.ok(leavesReserve("write", `/data/my-topic-12/00000000000000000042.${name}`), name);
     }
@@ -72,21 +72,21 @@ describe("room on a disk", () => {
     assert.ok(!leavesReserve("makeDirectory", "/data/gofka-metadata-0"));
   });
 
-  it("is not missed where the file system does not tell how large it is", () => {
+  it("is ignored if the file system doesn't report its size", () => {
     const disk = new FullingDisk(0);
     assert.ok(disk.write(RECORDS, MIB));
   });
 });
 
-describe("the size of a disk", () => {
+describe("disk size", () => {
   const [FUSE, EXT4] = [0x65_73_55_46, 0xef_53];
 
-  it("is counted in blocks, not in what is transferred at once", () => {
+  it("uses the block size, not the transfer size", () => {
     assert.equal(blockBytesOf({ type: FUSE, bsize: MIB, frsize: 4096 }), 4096);
     assert.equal(blockBytesOf({ type: EXT4, bsize: 4096, frsize: 4096 }), 4096);
   });
 
-  it("is counted in pages where Node.js does not tell and the block would be too large for one", () => {
+  it("falls back to the page size if frsize is missing and bsize is implausibly large", () => {
     assert.equal(blockBytesOf({ type: FUSE, bsize: MIB }), 4096);
     assert.equal(blockBytesOf({ type: FUSE, bsize: 512 }), 512);
     assert.equal(blockBytesOf({ type: EXT4, bsize: 4096 }), 4096);

@@ -1,4 +1,4 @@
-// Which writes are carried out on the spot, and which are left to the thread pool.
+// Which writes run inline, and which go to the thread pool.
 
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
@@ -43,7 +43,7 @@ class Desk {
 }
 
 describe("writes", () => {
-  it("of a node in a cluster go to the thread pool while they are few", async (t) => {
+  it("go to the thread pool on a cluster node while they're infrequent", async (t) => {
     const desk = new Desk(t, true);
     for (let count = 0; count < 200; count++) assert.equal(await desk.write(1), "later");
     assert.equal(await desk.write(1), "on the spot");
@@ -53,14 +53,14 @@ describe("writes", () => {
     assert.equal(await desk.write(1), "later");
   });
 
-  it("of more than a bound go to the thread pool", async (t) => {
+  it("go to the thread pool above the size limit", async (t) => {
     const desk = new Desk(t);
     assert.equal(await desk.write(INLINE_BYTES_MAX), "on the spot");
     assert.equal(await desk.write(INLINE_BYTES_MAX + 1), "later");
     assert.deepEqual(readFileSync(desk.path), Buffer.alloc(INLINE_BYTES_MAX + 1, 7));
   });
 
-  it("all go there while something has been under way for long, and some seconds more", async (t) => {
+  it("go to the thread pool during a slow operation, and for a few seconds after", async (t) => {
     const desk = new Desk(t);
     const ended = desk.latency.begin();
     desk.nowMs += 50;
@@ -74,7 +74,7 @@ describe("writes", () => {
     assert.equal(await desk.write(10), "on the spot");
   });
 
-  it("all go there after one has taken long on the spot", async (t) => {
+  it("go to the thread pool after a slow inline write", async (t) => {
     const desk = new Desk(t);
     desk.latency.timed(() => (desk.nowMs += 51));
     assert.equal(await desk.write(10), "later");
