@@ -2,7 +2,7 @@
 // V8 compiles while loading a file, so every function called during startup would be recompiled
 // each time. This cache is saved after the first startup has finished.
 //
-// It lives in Node's compile cache directory, so moving or disabling that cache affects both.
+// The file is in Node's compile cache directory, so moving or disabling that cache affects both.
 //
 // Runs on: main, worker and job threads, in the published package only.
 

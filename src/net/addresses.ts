@@ -83,7 +83,7 @@ async function hold({ host, port, shared }: ListenOptions): Promise<Outcome<Held
   try {
     const taken = heldAddresses(port);
     const isTaken = addresses.some((address) => taken.some((other) => overlaps(address, other)));
-    if (isTaken) return failure("EADDRINUSE", "another node has it");
+    if (isTaken) return failure("EADDRINUSE", "another node has reserved this address");
     for (const address of addresses) {
       const holder = await takeName(nameOf(port, address));
       if (typeof holder === "string") throw new Error(holder);

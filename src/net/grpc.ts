@@ -45,7 +45,7 @@ const WINDOW_BYTES = 4 * 1024 * 1024;
 
 /** Explains gRPC's bare "Failed to connect", which means that the peer hung up immediately. */
 const NOT_TAKEN =
-  "the connection was ended by the other side: it may need TLS, or not trust the certificate of this node";
+  "the other side closed the connection: it may require TLS, or not trust this node's certificate";
 
 /** The explicit scheme keeps gRPC from treating a host like `unix:9093` as a socket path. */
 export function targetOf(address: SocketAddress): string {

@@ -123,11 +123,12 @@ function hostsOf({ subjectAltName }: X509Certificate): readonly string[] {
   return subjectAltName?.split(", ") ?? [];
 }
 
-// Tracks when the listeners' certificates expire. Rereads the files on every call, but ignores a
-// replacement that the listener would refuse, since the old certificate then stays in use.
-
 type Listener = { readonly listener: string; readonly tls: TlsSettings };
 
+/**
+ * Tracks when the listeners' certificates expire. Rereads the files on every call, but ignores a
+ * replacement that the listener would refuse, since the old certificate then stays in use.
+ */
 export class ListenerCertificates {
   readonly #listeners: readonly Listener[];
   readonly #shown = new Map<string, TlsMaterial>();

@@ -235,9 +235,10 @@ function endpointOf({ remoteAddress, remotePort }: Socket): string {
   return `${remoteAddress} ${remotePort}`;
 }
 
-// Lets other nodes connect on a client port with their own TLS, using certificates from the node
-// CA. An eight-byte prefix before the handshake identifies those connections.
-
+/**
+ * Lets other nodes connect on a client port with their own TLS, using certificates from the node
+ * CA. An eight-byte prefix before the handshake identifies those connections.
+ */
 export class NodeTlsGate {
   readonly #guard: TlsAcceptor;
   readonly #options: ServerOpts;
@@ -284,6 +285,8 @@ function hand(socket: Socket, read: Uint8Array, to: Server): void {
   to.emit("connection", socket);
 }
 
+// ------------------------------------------------------------ error messages
+//
 // Explains a failed TLS handshake to the operator. OpenSSL's own messages only name its internals.
 
 const TOO_LONG = "the TLS handshake timed out";

@@ -21,6 +21,7 @@ import type { Routine } from "./routine.ts";
 export type Call<Args, Reply> = { readonly args: Args; readonly reply: Reply };
 export type Cast<Args> = { readonly args: Args; readonly reply?: never };
 // The only place where message types are erased. Every use of a protocol names its own.
+// eslint-disable-next-line typescript/no-explicit-any
 export type Protocol = Readonly<Record<string, Call<any, any> | Cast<any>>>;
 
 export type Calls<P> = { [K in keyof P]: P[K] extends { reply: unknown } ? K : never }[keyof P] &

@@ -157,6 +157,8 @@ export class CellOutbox implements Outbox<Protocol> {
   }
 }
 
+// ------------------------------------------------------------ mailboxes
+//
 // The worker's queue of turns. All actors on a worker share it, so messages are handled in the
 // order they were sent. Each actor's mailbox is only a count of its queued messages and bytes.
 

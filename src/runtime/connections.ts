@@ -126,7 +126,7 @@ export class Connections {
   }
 
   /**
-   * The connection counts as a client, with a client's limits and timeouts, until its hello is
+   * The connection remains a client, with a client's limits and timeouts, until its hello is
    * valid.
    */
   private acceptNode(

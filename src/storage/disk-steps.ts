@@ -25,7 +25,7 @@ export function* writeAll(
     const outcome = yield* tryDisk("write", { path, position: position + written, chunks: rest });
     if (!outcome.ok) return outcome;
     if (outcome.value.bytesWritten === 0)
-      return failure("ENOSPC", `the disk has no room for more bytes of ${path}`);
+      return failure("ENOSPC", `no space left on the disk to write ${path}`);
     // After a short write, the next write reports the error, unless space has been freed.
     written += outcome.value.bytesWritten;
   }
@@ -75,8 +75,7 @@ export function* unlinkIfThere(path: string): Routine<void> {
   if (outcome.ok || outcome.fault !== "ENOENT") need(outcome);
 }
 
-// Replaces a small file atomically and durably, like Kafka's `CheckpointFile.write`.
-
+/** Replaces a small file atomically and durably, like Kafka's `CheckpointFile.write`. */
 export function* replaceFile(path: string, bytes: Uint8Array): Routine<void> {
   const temporary = path + TEMPORARY_SUFFIX;
   yield* writeDerivedFile(temporary, bytes);

@@ -46,7 +46,7 @@ function simulated(seed: number): DiskUnderTest & { scheduler: Scheduler; sim: S
 
 diskContract("real", () => real());
 diskContract("real, one open file at a time", () => real({ openFilesMax: 1 }));
-diskContract("real, no write on the spot", () => real({ inlineBytesMax: -1 }));
+diskContract("real, no inline writes", () => real({ inlineBytesMax: -1 }));
 diskContract("real, in a cluster", () => real({ avoidsWaiting: true }));
 diskContract("real, neither", () => real({ openFilesMax: 1, inlineBytesMax: -1 }));
 diskContract("memory", inMemory);

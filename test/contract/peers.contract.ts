@@ -68,7 +68,7 @@ class End implements PeerStreamEvents {
   assertClosed(good: boolean): void {
     assert.equal(this.closings.length, 1);
     assert.equal(this.closings[0]!.ok, good, JSON.stringify(this.closings[0]));
-    assert.equal(this.late, 0, "heard after closed");
+    assert.equal(this.late, 0, "an event after closed");
   }
 
   private note(): void {
@@ -113,7 +113,7 @@ class Bench {
   connect(lane: PeerHello["lane"], options = optionsOf(2)): End {
     const end = new End();
     this.under.client.connect(this.address!, lane, options, end);
-    assert.equal(end.stream, undefined, "told before connect() returned");
+    assert.equal(end.stream, undefined, "called back before connect() returned");
     return end;
   }
 

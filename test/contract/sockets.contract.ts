@@ -104,7 +104,7 @@ class Listening {
         return end;
       },
     });
-    assert.equal(this.address, undefined, "told before listen() returned");
+    assert.equal(this.address, undefined, "called back before listen() returned");
   }
 }
 
@@ -132,14 +132,14 @@ class Bench {
   async hold(by: NodeSockets, port: number, shared = true): Promise<Outcome<HeldAddress>> {
     let outcome: Outcome<HeldAddress> | undefined;
     by.hold({ host: this.under.host, port, shared }, (held) => (outcome = held));
-    assert.equal(outcome, undefined, "told before hold() returned");
+    assert.equal(outcome, undefined, "called back before hold() returned");
     await this.until(() => outcome !== undefined);
     return outcome!;
   }
 
   connect(to: SocketAddress, end = new End()): End {
     this.under.client.connect(to, end, undefined, this.under.tls?.dials);
-    assert.equal(end.connection, undefined, "told before connect() returned");
+    assert.equal(end.connection, undefined, "called back before connect() returned");
     return end;
   }
 
@@ -168,8 +168,8 @@ function pattern(length: number, salt = 0): Uint8Array<ArrayBuffer> {
 
 function assertQuietEnd(...ends: End[]): void {
   for (const end of ends) {
-    assert.equal(end.closings.length, 1, "closed is heard exactly once");
-    assert.equal(end.heardAfterClose, 0, "nothing is heard after closed");
+    assert.equal(end.closings.length, 1, "closed fires exactly once");
+    assert.equal(end.heardAfterClose, 0, "no events after closed");
   }
 }
 
@@ -275,7 +275,7 @@ export function socketsContract(name: string, make: () => SocketsUnderTest): voi
       const held = need(await bench.hold(server, port));
       const early = bench.connect({ host, port });
       await bench.until(() => early.closings.length > 0);
-      assert.equal(early.connection, undefined, "nobody listens yet");
+      assert.equal(early.connection, undefined, "nothing is listening yet");
       const refused = await bench.hold(neighbour, port);
       assert.equal(!refused.ok && refused.fault, "EADDRINUSE");
       assert.equal((await bench.listen({ port })).fault, undefined);

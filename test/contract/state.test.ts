@@ -40,7 +40,7 @@ const lasting = <T extends MemoryStateDirectory | SimStateDirectory>(directory: 
 };
 
 stateContract("disk", () => onDisk(1_000_000));
-stateContract("disk, hardly any row in memory", () => onDisk(500));
+stateContract("disk, with a tiny row cache", () => onDisk(500));
 stateContract("memory", () => lasting(new MemoryStateDirectory()));
 stateContract("simulated", () => lasting(new SimStateDirectory()));
 

@@ -37,7 +37,7 @@ class Cluster {
       ended: (end) => held.ends.push(end),
       stopNode: (reason) => held.stopNodes.push(reason),
     });
-    assert.equal(held.ready, false, "told before start() returned");
+    assert.equal(held.ready, false, "called back before start() returned");
     return held;
   }
 
@@ -79,7 +79,7 @@ class Cluster {
       const report = await this.report(index);
       const heard = report.heard.length;
       if (heard >= count) return report;
-      assert.ok(turn < TURNS_MAX, `worker ${index} heard ${heard} of ${count} envelopes`);
+      assert.ok(turn < TURNS_MAX, `worker ${index} received ${heard} of ${count} envelopes`);
       await this.progress.pass(1);
     }
   }

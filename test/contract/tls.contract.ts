@@ -114,15 +114,15 @@ export function tlsContract(
       TlsDialOptions | undefined,
       string | null | false,
     ][] = [
-      ["lets in who shows nothing, where nothing is asked", tlsSettings(node), silent, null],
-      ["does not ask for what it does not need", tlsSettings(node), showing(stranger), null],
-      ["knows a client by its certificate", asking("required"), showing(client), clientName],
-      ["lets in who shows none, where one is only requested", asking("requested"), silent, null],
-      ["knows who shows one all the same", asking("requested"), showing(client), clientName],
-      ["refuses who shows none, where one is required", asking("required"), silent, false],
-      ["refuses another authority's", asking("required"), showing(stranger), false],
-      ["refuses it where none is required, too", asking("requested"), showing(stranger), false],
-      ["refuses who does not speak TLS", tlsSettings(node), undefined, false],
+      ["accepts a client without a certificate when client auth is off", tlsSettings(node), silent, null],
+      ["ignores a client certificate when client auth is off", tlsSettings(node), showing(stranger), null],
+      ["identifies a client by its certificate", asking("required"), showing(client), clientName],
+      ["accepts a client without a certificate when one is only requested", asking("requested"), silent, null],
+      ["identifies a client that sends an optional certificate", asking("requested"), showing(client), clientName],
+      ["refuses a client without a required certificate", asking("required"), silent, false],
+      ["refuses a certificate from another CA", asking("required"), showing(stranger), false],
+      ["refuses an optional certificate from another CA", asking("requested"), showing(stranger), false],
+      ["refuses a client that doesn't speak TLS", tlsSettings(node), undefined, false],
     ];
     for (const [what, listens, dials, expected] of cases) {
       it(what, async () => {

@@ -27,14 +27,14 @@ test("both lanes carry messages within 2 s after an outage of any length", async
         (event) => stdout.split("\n").filter((line) => line === event).length,
       ),
     );
-  await until("both hear each other", () => heard().every((count) => count > 0));
+  await until("both receive messages", () => heard().every((count) => count > 0));
   for (const cutMs of CUTS_MS) {
     networks.connect(1, false);
     await new Promise((resolve) => setTimeout(resolve, cutMs));
     const before = heard();
     networks.connect(1, true);
     const mendedMs = performance.now();
-    await until("both hear each other again", () =>
+    await until("both receive messages again", () =>
       heard().every((count, at) => count > before[at]!),
     );
     const tookMs = performance.now() - mendedMs;

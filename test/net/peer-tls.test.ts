@@ -65,19 +65,19 @@ describe("TLS between nodes", () => {
 
   for (const [who, server, client, told] of [
     [
-      "a node that another authority has signed",
+      "a node signed by another CA",
       ours,
       testTls("stranger", "authority"),
       /has not signed its certificate/,
     ],
     [
-      "a node that believes another authority",
+      "a node that trusts another CA",
       ours,
       testTls("authority", "stranger"),
       /^(it does not trust this node's certificate)?$/,
     ],
     ["a node without TLS", ours, null, /^it does not speak TLS: a node needs SSL/],
-    ["a node with TLS where there is none", null, ours, /^$/],
+    ["a TLS node on a plaintext listener", null, ours, /^$/],
   ] as const) {
     it(`refuses ${who} with a one-line error`, async (t) => {
       const { result, accepted, refusals } = await attempt(t, server, client);
@@ -141,15 +141,15 @@ describe("certificates with node IDs", () => {
   });
 
   for (const [who, dials, reason] of [
-    ["a node with another's certificate", (nodes) => nodeOf(nodes, 3), /is that of node 3/],
-    ["one that names no node", (nodes) => nodes.sign("alice"), /shows no certificate of a node/],
+    ["another node's certificate", (nodes) => nodeOf(nodes, 3), /is that of node 3/],
+    ["a certificate without a node ID", (nodes) => nodes.sign("alice"), /shows no certificate of a node/],
     [
-      "one that has ended",
+      "an expired certificate",
       (nodes) => nodes.sign("late", { uri: nodeUri(2), days: -0.5 }),
       /CERT_HAS_EXPIRED/,
     ],
     ["a client's", (_, clients) => clients.sign("alice"), /has not signed .*for CN=alice/],
-    ["a client's that names the node", (_, clients) => nodeOf(clients, 2), /has not signed/],
+    ["a client certificate with the node's ID", (_, clients) => nodeOf(clients, 2), /has not signed/],
   ] as const satisfies [string, (nodes: Authority, clients: Authority) => string, RegExp][]) {
     it(`refuse ${who}, with an error on both sides`, async (t) => {
       const { result, accepted, refusals } = await meet(t, (nodes) => nodeOf(nodes, 1), dials);

@@ -40,7 +40,7 @@ describe("probe", () => {
     // The OS itself would retry 3 and 7 seconds after the first attempt.
     const stillDeaf = new Promise((resolve) => setTimeout(resolve, 3_500, "deaf"));
     const first = await Promise.race([found, stillDeaf]);
-    if (first !== "deaf") return t.diagnostic("this system keeps connections that nobody takes");
+    if (first !== "deaf") return t.diagnostic("this system queues connections beyond the backlog");
     Atomics.store(word, 0, 1);
     Atomics.notify(word, 0);
     assert.equal((await found).ok, true);

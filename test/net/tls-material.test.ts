@@ -83,12 +83,12 @@ describe("readTls", () => {
       /no certificate belongs to the private key/,
     ],
     [
-      "a store that is cut off",
+      "a truncated store",
       tlsSettings({ text: "-----BEGIN", password: null }),
       /neither a key nor certificates/,
     ],
     [
-      "ciphers that there are not",
+      "unknown ciphers",
       { ...tlsSettings(stored("authority-node.pem")), ciphers: "NONE" },
       /no cipher match/i,
     ],

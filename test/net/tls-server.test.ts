@@ -105,7 +105,7 @@ describe("a TLS handshake", () => {
 
   for (const [what, days, nowMs, reason] of [
     ["has ended", -0.5, Date.now(), /CN=alice expired on .*CERT_HAS_EXPIRED/],
-    ["has not begun", 5, Date.now() + 3 * DAY_MS, /CN=alice is valid only from .*NOT_YET_VALID/],
+    ["is not yet valid", 5, Date.now() + 3 * DAY_MS, /CN=alice is valid only from .*NOT_YET_VALID/],
   ] as const) {
     for (const clientAuth of ["requested", "required"] as const)
       for (const maxVersion of ["TLSv1.2", "TLSv1.3"] as const)
@@ -120,7 +120,7 @@ describe("a TLS handshake", () => {
           client.once("connect", () => localPorts.push(client.localPort));
           client.on("error", () => {}).resume();
           await until("it is closed", () => client.closed);
-          await until("it is told of", () => refusals.length > 0);
+          await until("the refusal is reported", () => refusals.length > 0);
           assert.match(refusals.join(), reason);
           assert.deepEqual(refused, localPorts);
           assert.equal(letIn(), 0);

@@ -154,7 +154,7 @@ describe("three nodes that are told nonsense", () => {
     await logged(cluster, 1, "no value begins at byte 0");
     // Of a version that names its channels otherwise.
     assert.equal(await sayAs(cluster, 43, clusterId, [framed(Uint8Array.of(0x01))]), "closed");
-    await logged(cluster, 1, "the message names no channel");
+    await logged(cluster, 1, "the message has no channel");
     const large = await sayAs(cluster, 44, clusterId, [new Uint8Array(17 * 1024 * 1024)]);
     assert.match(large, /^tooLarge: /);
     assert.equal(await sayGibibyte(first!, clusterId), RESOURCE_EXHAUSTED);

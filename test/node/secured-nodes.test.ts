@@ -67,7 +67,7 @@ describe("three nodes that gofka secure has made", () => {
       /127\.0\.0\.1:\d+","reason":"the authority for nodes has not signed its certificate for CN=node-3/;
     await Promise.all(members.map((each) => each.heard(refused)));
     await stranger.heard(/nodes aren't identified by certificate/);
-    await stranger.heard(/not trust the certificate of this node.*no connection to node/);
+    await stranger.heard(/not trust this node's certificate.*no connection to node/);
     for (const each of members)
       assert.equal(each.stderr.match(new RegExp(refused, "g"))?.length, 1);
   });

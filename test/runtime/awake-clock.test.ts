@@ -81,10 +81,10 @@ describe("AwakeClock", () => {
     const { awake } = machine;
     awake.startTimer(60_000, () => {});
     machine.advance(10_000);
-    assert.equal(awake.standstills(), 0, "nothing to do is no standstill");
+    assert.equal(awake.standstills(), 0, "idle time isn't a pause");
     const beforeMs = awake.monotonicMs();
     machine.standStill(STREAM_BACK_WITHIN_MS);
-    assert.equal(awake.monotonicMs() - beforeMs, STREAM_BACK_WITHIN_MS, "time goes on");
+    assert.equal(awake.monotonicMs() - beforeMs, STREAM_BACK_WITHIN_MS, "the clock keeps running");
     assert.equal(awake.standstills(), 1);
   });
 

@@ -8,7 +8,7 @@ import { PendingCalls } from "../../src/runtime/calls.ts";
 import { Deadlines } from "../../src/runtime/deadlines.ts";
 import { FakeClock } from "../support/fake-ports.ts";
 
-class Desk {
+class Fixture {
   readonly clock = new FakeClock();
   readonly calls: PendingCalls;
   readonly heard: string[] = [];
@@ -27,42 +27,42 @@ class Desk {
 
 describe("pending calls", () => {
   it("are settled by a reply or a timeout, never both", () => {
-    const desk = new Desk();
-    const answered = desk.ask("one");
-    const late = desk.ask("two");
-    desk.calls.settle(answered, success("yes"));
-    desk.clock.advance(200);
-    desk.calls.settle(late, success("yes"));
-    assert.deepEqual(desk.heard, ["one: yes", "two: timeout"]);
-    assert.equal(desk.calls.size, 0);
+    const fixture = new Fixture();
+    const answered = fixture.ask("one");
+    const late = fixture.ask("two");
+    fixture.calls.settle(answered, success("yes"));
+    fixture.clock.advance(200);
+    fixture.calls.settle(late, success("yes"));
+    assert.deepEqual(fixture.heard, ["one: yes", "two: timeout"]);
+    assert.equal(fixture.calls.size, 0);
   });
 
   it("ignore a late reply to the previous call in the same slot", () => {
-    const desk = new Desk();
-    const before = desk.ask("before");
-    desk.clock.advance(200);
-    const after = desk.ask("after");
-    desk.calls.settle(before, success("late"));
-    assert.deepEqual(desk.heard, ["before: timeout"]);
-    desk.calls.settle(after, success("yes"));
-    assert.deepEqual(desk.heard, ["before: timeout", "after: yes"]);
+    const fixture = new Fixture();
+    const before = fixture.ask("before");
+    fixture.clock.advance(200);
+    const after = fixture.ask("after");
+    fixture.calls.settle(before, success("late"));
+    assert.deepEqual(fixture.heard, ["before: timeout"]);
+    fixture.calls.settle(after, success("yes"));
+    assert.deepEqual(fixture.heard, ["before: timeout", "after: yes"]);
   });
 
   it("ignore a reply to an earlier incarnation of the worker", () => {
-    const before = new Desk(7).ask("before");
-    const desk = new Desk(8);
-    desk.ask("after");
-    desk.calls.settle(before, success("late"));
-    assert.deepEqual(desk.heard, []);
+    const before = new Fixture(7).ask("before");
+    const fixture = new Fixture(8);
+    fixture.ask("after");
+    fixture.calls.settle(before, success("late"));
+    assert.deepEqual(fixture.heard, []);
   });
 
   it("fail only when the callee's worker goes down", () => {
-    const desk = new Desk(2 ** 32 - 1);
-    desk.ask("one", { worker: 1 });
-    const two = desk.ask("two", { worker: 2 });
-    desk.calls.workerDown(1);
-    assert.deepEqual(desk.heard, ["one: stopped"]);
-    desk.calls.settle(two, success("yes"));
-    assert.deepEqual(desk.heard, ["one: stopped", "two: yes"]);
+    const fixture = new Fixture(2 ** 32 - 1);
+    fixture.ask("one", { worker: 1 });
+    const two = fixture.ask("two", { worker: 2 });
+    fixture.calls.workerDown(1);
+    assert.deepEqual(fixture.heard, ["one: stopped"]);
+    fixture.calls.settle(two, success("yes"));
+    assert.deepEqual(fixture.heard, ["one: stopped", "two: yes"]);
   });
 });

@@ -62,7 +62,7 @@ class Noter implements Handlers<NoterProtocol> {
   *#tellAndAsk(): Routine<void> {
     this.#tell("by the routine");
     yield* ask(self, "asked", { what: "asked by the routine" }, 1_000);
-    this.#tell("behind the answer");
+    this.#tell("after the answer");
   }
 
   *#stopTimer(): Routine<void> {
@@ -78,7 +78,7 @@ class Noter implements Handlers<NoterProtocol> {
   *#readAndTell(): Routine<void> {
     this.#tell("by the second routine");
     yield* disk("size", { path: "any" });
-    this.#tell("behind the disk's answer");
+    this.#tell("after the disk's answer");
   }
 }
 
@@ -106,7 +106,7 @@ describe("a turn's notes", () => {
       "by the turn",
       "by the routine",
       "asked by the routine",
-      "behind the answer",
+      "after the answer",
     ]);
   });
 
@@ -119,7 +119,7 @@ describe("a turn's notes", () => {
       "by the turn",
       "by the first routine",
       "by the second routine",
-      "behind the disk's answer",
+      "after the disk's answer",
     ]);
   });
 });

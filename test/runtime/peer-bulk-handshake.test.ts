@@ -61,7 +61,7 @@ describe("a port shared by clients and nodes", () => {
             .filter(({ event }) => event === "client said")
             .map((each) => Buffer.from((each as unknown as { bytes: Uint8Array }).bytes).toString())
             .join("");
-        world.until(`"${words}" is heard`, () => said() === all);
+        world.until(`"${words}" is received`, () => said() === all);
       }
     }
   });
@@ -77,7 +77,7 @@ describe("a port shared by clients and nodes", () => {
     };
     const lies = {
       nothing: [],
-      "a hello longer than may be": [Uint8Array.of(0, 1, 0, 0)],
+      "an oversized hello": [Uint8Array.of(0, 1, 0, 0)],
       garbage: frameOf([text("garbage")]),
       "no fields": frameOf([encodePeerMessage("hello")]),
       "runs that are not registered": frameOf([encodePeerMessage(hello)]),
@@ -92,7 +92,7 @@ describe("a port shared by clients and nodes", () => {
       const before = world.scheduler.nowMs();
       world.until(`${what}: ended`, isClosed);
       assert.ok(world.scheduler.nowMs() - before < 6_000, what);
-      world.until("its owner is told", () => count(node, "client closed") === 1);
+      world.until("its owner is notified", () => count(node, "client closed") === 1);
       assert.equal(count(node, "client said"), 0);
       assert.equal(count(node, "bulk opened"), 0);
     }
@@ -118,7 +118,7 @@ describe("a port shared by clients and nodes", () => {
     until("both know", () => count(a, "bulk opened") === 1 && count(b, "bulk opened") === 1);
     assert.equal(count(b, "client closed"), 1);
     a.command({ do: "send", lane: "bulk", nodeId: 2, channel: "talk", message: "hello" });
-    until("heard", () => count(b, "bulk message") === 1);
+    until("received", () => count(b, "bulk message") === 1);
     assert.equal(count(b, "client said"), 0);
   });
 
@@ -127,7 +127,7 @@ describe("a port shared by clients and nodes", () => {
     const [a, b] = [world.start(2), world.start(1)];
     b.talker.isFull = true;
     dial(a, 1);
-    world.until("it is let in", () => count(a, "bulk opened") === 1);
+    world.until("it is accepted", () => count(a, "bulk opened") === 1);
     for (const chunks of [[], [text("G")], [text("\0\0\0\x10")]]) {
       const { say, isClosed } = visitor(world);
       const before = world.scheduler.nowMs();
@@ -150,10 +150,10 @@ describe("a port shared by clients and nodes", () => {
     until("there", () => count(a, "bulk opened") === 1);
     // Register another process with the same node ID while the first is still running.
     const successor = start(2, "cluster", "elsewhere");
-    until("the old one is let go", () => count(a, "bulk closed") === 1);
+    until("the old stream is closed", () => count(a, "bulk closed") === 1);
     dial(b, 1);
     scheduler.runFor(5_000);
-    assert.equal(count(a, "bulk opened"), 1, "nor let in again");
+    assert.equal(count(a, "bulk opened"), 1, "and isn't accepted again");
     dial(successor, 1);
     until("the new one is there", () => count(a, "bulk opened") === 2);
   });

@@ -48,7 +48,7 @@ describe("the bulk lane", () => {
     until("it is there", () => events(other, "bulk opened").length === 1);
     sendBulk(a, 2, "from worker 0", 1);
     sendBulk(other, 2, "from worker 1", 1);
-    until("heard", () => events(b1, "bulk message").length === 2);
+    until("received", () => events(b1, "bulk message").length === 2);
     for (const { message, workerIndex } of events(b1, "bulk message")) {
       sendBulk(b1, 1, `${String(message)}, and back`, workerIndex);
     }
@@ -73,7 +73,7 @@ describe("the bulk lane", () => {
       assert.equal(connections().length, 2, "the two ends of one stream");
       sendBulk(a, 2, "there");
       sendBulk(b, 1, "back");
-      until("heard", () => [a, b].every((worker) => worker.messages("bulk message").length === 1));
+      until("received", () => [a, b].every((worker) => worker.messages("bulk message").length === 1));
     }
   });
 
@@ -90,7 +90,7 @@ describe("the bulk lane", () => {
       network.mend(a.machine, b1.machine);
       until("room", () => events(a, "bulk drained").length === 1);
       sendBulk(a, 2, one());
-      until("all is heard", () => events(b1, "bulk message").length === sent);
+      until("all is received", () => events(b1, "bulk message").length === sent);
       const numbers = b1
         .messages("bulk message")
         .map((said) => (said as { number: number }).number);
@@ -116,8 +116,8 @@ describe("the bulk lane", () => {
     assert.match(a.heard[before]!.detail!, /no connection/);
     network.mend(a.machine, b1.machine);
     until("a new one", () => events(a, "bulk opened").length === 2);
-    sendBulk(a, 2, "anew");
-    until("heard", () => b1.messages("bulk message").at(-1) === "anew");
+    sendBulk(a, 2, "after reconnecting");
+    until("received", () => b1.messages("bulk message").at(-1) === "after reconnecting");
   });
 
   test("doesn't block the control lane when it's full", () => {
@@ -126,21 +126,21 @@ describe("the bulk lane", () => {
     while (events(a, "bulk full").length === 0) sendBulk(a, 2, new Uint8Array(MIB));
     a.say(2, "a heartbeat");
     network.mend(a.machine, b1.machine);
-    until("heard", () => b0.messages().length === 1);
+    until("received", () => b0.messages().length === 1);
     assert.equal(events(a, "bulk drained").length, 0);
   });
 
   test("reports a broken stream or dead worker, and reconnects", () => {
     const { a, b1, connections, until, start } = joined(4);
     connections()[0]!.tear(5);
-    until("told", () => events(a, "bulk closed").length === 1);
+    until("notified", () => events(a, "bulk closed").length === 1);
     until("back", () => events(a, "bulk opened").length === 2);
     b1.kill();
-    until("told", () => events(a, "bulk closed").length === 2);
+    until("notified", () => events(a, "bulk closed").length === 2);
     const again = start(2, "cluster", "node-2", null, 1);
     until("back", () => events(a, "bulk opened").length === 3);
     sendBulk(a, 2, "again");
-    until("heard", () => again.messages("bulk message").length === 1);
+    until("received", () => again.messages("bulk message").length === 1);
   });
 
   test("delivers nothing from a stream that has been replaced", () => {
@@ -174,7 +174,7 @@ describe("the bulk lane", () => {
     const { a, b1, until } = joined(7);
     const blobs = Array.from({ length: 65_000 }, (_, number) => Uint8Array.of(number));
     sendBulk(a, 2, blobs);
-    until("heard", () => events(b1, "bulk message").length === 1);
+    until("received", () => events(b1, "bulk message").length === 1);
     assert.deepEqual(b1.messages("bulk message"), [blobs]);
   });
 

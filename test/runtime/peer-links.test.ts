@@ -25,9 +25,9 @@ describe("streams to other nodes", () => {
     assert.equal(peers.streams.size, 2, "the two ends of one stream");
     assert.deepEqual(a.logged, []);
     a.say(2, "hello");
-    until("it is heard", () => b.messages().length === 1);
+    until("it is received", () => b.messages().length === 1);
     b.kill();
-    until("the loss is told", () => a.streams(2) === 0);
+    until("the loss is reported", () => a.streams(2) === 0);
     const again = start(2);
     until("it is found again", () => a.streams(2) === 1 && again.streams(1) === 1);
     scheduler.runFor(10_000);
@@ -48,7 +48,7 @@ describe("streams to other nodes", () => {
         a.say(2, { number, bytes: new Uint8Array(number) });
         b.say(1, [number]);
       }
-      until("all is heard", () => a.messages().length === 50 && b.messages().length === 50);
+      until("all is received", () => a.messages().length === 50 && b.messages().length === 50);
       assert.deepEqual(
         a.messages(),
         Array.from({ length: 50 }, (_, number) => [number]),
@@ -70,7 +70,7 @@ describe("streams to other nodes", () => {
       const b = start(2);
       until("there", () => a.streams(2) === 1);
       a.say(2, life);
-      until("heard", () => b.messages().length === 1);
+      until("received", () => b.messages().length === 1);
       b.kill();
       until("gone", () => a.streams(2) === 0);
     }
@@ -119,10 +119,10 @@ describe("streams to other nodes", () => {
     const events = a.heard.length;
     scheduler.runFor(10_000);
     assert.equal(double.streams(1), 0);
-    assert.equal(a.heard.length, events, "nothing has become of the first");
+    assert.equal(a.heard.length, events, "the first node is unaffected");
     assert.equal(a.logged.filter((event) => event.includes("its id is in use")).length, 1);
     a.say(2, "still here");
-    until("heard", () => b.messages().length === 1);
+    until("received", () => b.messages().length === 1);
   });
 
   test("close on an invalid message, and reopen", () => {
@@ -137,7 +137,7 @@ describe("streams to other nodes", () => {
     assert.ok(b.logged.includes("invalid message from node"));
     until("back", () => b.streams(1) === 1 && a.streams(2) === 1);
     a.say(2, "sense");
-    until("heard", () => b.messages().length === 1);
+    until("received", () => b.messages().length === 1);
   });
 
   test("drop messages for a slow node instead of queuing them", () => {
@@ -148,7 +148,7 @@ describe("streams to other nodes", () => {
     network.cut(a.machine, b.machine);
     for (let number = 0; number < 100; number++) a.say(2, new Uint8Array(1_000_000));
     network.mend(a.machine, b.machine);
-    until("some is heard", () => b.messages().length >= 4);
+    until("some is received", () => b.messages().length >= 4);
     assert.ok(b.messages().length < 10, `${b.messages().length} of 100 were kept`);
     until("again", () => {
       a.say(2, "more");

@@ -21,7 +21,7 @@ test("keeps dialing a node until every actor has forgotten it", () => {
   const harness = new ActorHarness({
     kinds: [speaker],
     sockets: {
-      listen: () => assert.fail("nobody listens"),
+      listen: () => assert.fail("unexpected listen"),
       connect: (_, events) => void attempts.push(events),
     },
   });
@@ -36,7 +36,7 @@ test("keeps dialing a node until every actor has forgotten it", () => {
   /** Fails the current attempt, and returns whether another one follows. */
   const isTried = (): boolean => {
     const before = attempts.length;
-    attempts.at(-1)!.closed(failure("ECONNREFUSED", "nobody there"));
+    attempts.at(-1)!.closed(failure("ECONNREFUSED", "nothing is listening"));
     harness.advance(5_000);
     return attempts.length > before;
   };

@@ -28,18 +28,18 @@ const operations = Object.keys(requests) as DiskOperation[];
 const takesRoom = new Set<DiskOperation>(["create", "write", "makeDirectory"]);
 
 /** A disk that fails every operation while `fault` is set. */
-class Desk {
+class Fixture {
   fault: FaultCode | undefined;
   readonly carriedOut: DiskOperation[] = [];
   readonly logged: string[] = [];
   readonly clock = new VirtualClock();
   private readonly disk: Disk;
 
-  constructor(answers: "on the spot" | "later") {
+  constructor(answers: "synchronously" | "later") {
     const submit: Disk["submit"] = ({ operation }, done) => {
       const outcome = this.fault === undefined ? success(null) : failure(this.fault, "short");
       if (outcome.ok) this.carriedOut.push(operation);
-      if (answers === "on the spot") return outcome;
+      if (answers === "synchronously") return outcome;
       this.clock.soon(() => done(outcome));
       return undefined;
     };
@@ -59,59 +59,59 @@ class Desk {
   }
 }
 
-for (const answers of ["on the spot", "later"] as const) {
+for (const answers of ["synchronously", "later"] as const) {
   describe(`a disk that answers ${answers}`, () => {
     for (const fault of ["EMFILE", "EAGAIN"] as const) {
       it(`retries ${fault} indefinitely`, () => {
         for (const operation of operations) {
-          const desk = new Desk(answers);
-          desk.fault = fault;
-          const asked = desk.submit(operation);
-          desk.clock.advance(3_600_000);
+          const fixture = new Fixture(answers);
+          fixture.fault = fault;
+          const asked = fixture.submit(operation);
+          fixture.clock.advance(3_600_000);
           assert.equal(asked(), "waits", operation);
-          desk.fault = undefined;
-          desk.clock.advance(100);
+          fixture.fault = undefined;
+          fixture.clock.advance(100);
           assert.equal(asked(), "done", operation);
-          assert.deepEqual(desk.carriedOut, [operation]);
-          assert.equal(desk.clock.timerCount, 0);
-          assert.ok(desk.logged.length > 0 && desk.logged.length <= 61, `${desk.logged.length}`);
+          assert.deepEqual(fixture.carriedOut, [operation]);
+          assert.equal(fixture.clock.timerCount, 0);
+          assert.ok(fixture.logged.length > 0 && fixture.logged.length <= 61, `${fixture.logged.length}`);
         }
       });
     }
 
     it("reports ENOSPC at once if the operation needs space, and otherwise after 10 s", () => {
       for (const operation of operations) {
-        const desk = new Desk(answers);
-        desk.fault = "ENOSPC";
-        const asked = desk.submit(operation);
-        desk.clock.advance(1);
+        const fixture = new Fixture(answers);
+        fixture.fault = "ENOSPC";
+        const asked = fixture.submit(operation);
+        fixture.clock.advance(1);
         assert.equal(asked(), takesRoom.has(operation) ? "ENOSPC" : "waits", operation);
-        desk.clock.advance(11_000);
+        fixture.clock.advance(11_000);
         assert.equal(asked(), "ENOSPC", operation);
       }
     });
 
     it("reports other faults immediately", () => {
-      const desk = new Desk(answers);
-      desk.fault = "EIO";
-      const asked = desk.submit("datasync");
-      desk.clock.advance(1);
+      const fixture = new Fixture(answers);
+      fixture.fault = "EIO";
+      const asked = fixture.submit("datasync");
+      fixture.clock.advance(1);
       assert.equal(asked(), "EIO");
     });
 
     it("keeps the order of operations on a file and its directory", () => {
-      const desk = new Desk(answers);
-      desk.fault = "EMFILE";
-      const first = desk.submit("write");
-      desk.clock.advance(1);
-      desk.fault = undefined;
-      const second = desk.submit("rename");
-      const other = desk.submit("space");
-      desk.clock.advance(1);
+      const fixture = new Fixture(answers);
+      fixture.fault = "EMFILE";
+      const first = fixture.submit("write");
+      fixture.clock.advance(1);
+      fixture.fault = undefined;
+      const second = fixture.submit("rename");
+      const other = fixture.submit("space");
+      fixture.clock.advance(1);
       assert.deepEqual([first(), second(), other()], ["waits", "waits", "waits"]);
-      desk.clock.advance(200);
+      fixture.clock.advance(200);
       assert.deepEqual([first(), second(), other()], ["done", "done", "done"]);
-      assert.deepEqual(desk.carriedOut, ["write", "rename", "space"]);
+      assert.deepEqual(fixture.carriedOut, ["write", "rename", "space"]);
     });
   });
 }

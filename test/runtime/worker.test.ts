@@ -79,7 +79,7 @@ class Echo implements Handlers<EchoProtocol> {
     heard.push(`remind:${text}`);
   }
   onFail({ how }: { how: "throw" | "assert" | "routine" }): void {
-    this.out.tell(this.out.self, "remind", { text: "must not be heard" });
+    this.out.tell(this.out.self, "remind", { text: "must not be delivered" });
     if (how === "throw") throw new Error("on purpose");
     if (how === "assert") mustHold(false, "on purpose");
     this.out.run(failingRoutine());
@@ -186,7 +186,7 @@ describe("worker", () => {
       clock.runLaters();
     };
     giveWay(1, false);
-    assert.equal(went, 1, "nobody came");
+    assert.equal(went, 1, "no request arrived");
     giveWay(0, true);
     assert.equal(went, 2, "no rest yet");
     giveWay(1, false);

@@ -14,13 +14,13 @@ import {
 } from "../../protocol/src/kafka/record-batch.ts";
 import { batchInfoAt } from "../../src/storage/log.ts";
 import { batchesOf, compact, keyedBatch } from "../support/compaction-fixtures.ts";
-import { LogDesk } from "../support/log-desk.ts";
+import { LogFixture } from "../support/log-desk.ts";
 import { committedOf } from "../support/read-committed.ts";
 
 const HORIZON_MS = 50_000;
 const EXPIRY_MS = 400_000;
 
-class Desk extends LogDesk {
+class Fixture extends LogFixture {
   readonly #sequences = new Map<number, number>();
 
   constructor() {
@@ -93,52 +93,52 @@ class Desk extends LogDesk {
 
 describe("compaction of transactions", () => {
   it("removes aborted records without letting them supersede earlier ones", () => {
-    const desk = new Desk();
-    desk.put(1, { a: "kept", b: "old" });
-    desk.end(1, true);
-    desk.put(2, { a: "aborted" });
-    desk.end(2, false);
-    desk.put(1, { b: "new" });
-    desk.end(1, true);
-    desk.roll();
-    desk.compact();
+    const fixture = new Fixture();
+    fixture.put(1, { a: "kept", b: "old" });
+    fixture.end(1, true);
+    fixture.put(2, { a: "aborted" });
+    fixture.end(2, false);
+    fixture.put(1, { b: "new" });
+    fixture.end(1, true);
+    fixture.roll();
+    fixture.compact();
     // An active producer's last batch stays, to preserve its sequence number.
-    assert.equal(desk.layout, "0 2* (3) 4* 5 6*");
-    assert.deepEqual(desk.committed(), ["0 kept", "5 new"]);
+    assert.equal(fixture.layout, "0 2* (3) 4* 5 6*");
+    assert.deepEqual(fixture.committed(), ["0 kept", "5 new"]);
   });
 
   it("keeps a marker until its transaction's records are gone, across many segments", () => {
-    const desk = new Desk();
-    desk.put(1, { a: "1" });
-    desk.roll();
-    desk.put(2, { a: "aborted" });
-    desk.roll();
-    desk.end(2, false);
-    desk.end(1, true);
-    desk.roll(EXPIRY_MS);
-    desk.compact();
+    const fixture = new Fixture();
+    fixture.put(1, { a: "1" });
+    fixture.roll();
+    fixture.put(2, { a: "aborted" });
+    fixture.roll();
+    fixture.end(2, false);
+    fixture.end(1, true);
+    fixture.roll(EXPIRY_MS);
+    fixture.compact();
     // This pass removed the aborted records, so it still keeps their marker.
-    assert.equal(desk.layout, "0 2* 3*");
-    desk.put(3, { b: "1" });
-    desk.end(3, true);
-    desk.roll();
-    desk.compact();
+    assert.equal(fixture.layout, "0 2* 3*");
+    fixture.put(3, { b: "1" });
+    fixture.end(3, true);
+    fixture.roll();
+    fixture.compact();
     // The marker's delete horizon starts now, which gives readers time to pass it.
-    assert.equal(desk.layout, "0 2* 3* 4 5*");
-    desk.put(3, { b: "2" });
-    desk.end(3, true);
-    desk.roll(HORIZON_MS);
-    desk.compact();
-    assert.equal(desk.layout, "0 3* 5* 6 7*");
-    desk.startAnew();
-    assert.equal(desk.log.lastStableOffset(8), 8);
-    assert.deepEqual(desk.committed(), ["0 1", "6 2"]);
+    assert.equal(fixture.layout, "0 2* 3* 4 5*");
+    fixture.put(3, { b: "2" });
+    fixture.end(3, true);
+    fixture.roll(HORIZON_MS);
+    fixture.compact();
+    assert.equal(fixture.layout, "0 3* 5* 6 7*");
+    fixture.startAnew();
+    assert.equal(fixture.log.lastStableOffset(8), 8);
+    assert.deepEqual(fixture.committed(), ["0 1", "6 2"]);
   });
 
   it("keeps the last committed record of each key in random histories", () => {
     for (let seed = 1; seed <= 60; seed++) {
       const prng = new Prng(seed, "transactions");
-      const desk = new Desk();
+      const fixture = new Fixture();
       const open = new Map<number, Map<string, string>>();
       const committed = new Map<string, string>();
       for (let step = 0; step < 80; step++) {
@@ -146,33 +146,33 @@ describe("compaction of transactions", () => {
         const mine = open.get(producerId) ?? new Map<string, string>();
         if (mine.size > 0 && prng.chance(0.4)) {
           const isCommit = prng.chance(0.5);
-          desk.end(producerId, isCommit);
+          fixture.end(producerId, isCommit);
           open.delete(producerId);
           // The latest record is determined by write order, not commit order.
           if (isCommit) for (const [key, line] of mine) takeLatest(committed, key, line);
         } else {
           const key = `k${prng.below(5)}`;
-          mine.set(key, `${desk.log.logEndOffset} ${step}`);
+          mine.set(key, `${fixture.log.logEndOffset} ${step}`);
           open.set(producerId, mine);
-          desk.put(producerId, { [key]: `${step}` });
+          fixture.put(producerId, { [key]: `${step}` });
         }
-        if (prng.chance(0.15)) desk.roll(prng.chance(0.2) ? EXPIRY_MS : 2_000);
-        if (prng.chance(0.1)) desk.compact();
-        if (prng.chance(0.05)) desk.startAnew();
+        if (prng.chance(0.15)) fixture.roll(prng.chance(0.2) ? EXPIRY_MS : 2_000);
+        if (prng.chance(0.1)) fixture.compact();
+        if (prng.chance(0.05)) fixture.startAnew();
       }
-      for (const producerId of open.keys()) desk.end(producerId, false);
+      for (const producerId of open.keys()) fixture.end(producerId, false);
       const expected = [...committed.values()];
       for (let pass = 0; pass < 3; pass++) {
-        desk.roll(HORIZON_MS);
-        desk.compact();
+        fixture.roll(HORIZON_MS);
+        fixture.compact();
         const last = new Map<string, string>();
-        for (const line of desk.committed([1, 150, 1e6][prng.below(3)])) last.set(line, line);
+        for (const line of fixture.committed([1, 150, 1e6][prng.below(3)])) last.set(line, line);
         for (const line of expected) assert.ok(last.has(line), `seed ${seed}: ${line}`);
       }
-      assert.deepEqual(desk.committed().toSorted(), expected.toSorted(), `seed ${seed}`);
-      desk.startAnew();
-      assert.equal(desk.log.lastStableOffset(desk.log.logEndOffset), desk.log.logEndOffset);
-      assert.deepEqual(desk.committed().toSorted(), expected.toSorted(), `seed ${seed}`);
+      assert.deepEqual(fixture.committed().toSorted(), expected.toSorted(), `seed ${seed}`);
+      fixture.startAnew();
+      assert.equal(fixture.log.lastStableOffset(fixture.log.logEndOffset), fixture.log.logEndOffset);
+      assert.deepEqual(fixture.committed().toSorted(), expected.toSorted(), `seed ${seed}`);
     }
   });
 });

@@ -10,9 +10,9 @@ describe("an edited meta.properties", () => {
   for (const [how, bytes] of [
     ["with a byte order mark", Buffer.from(`\uFEFF${TEXT}`)],
     ["in UTF-16", Buffer.from(`\uFEFF${TEXT}`, "utf16le")],
-    ["with Windows line ends", Buffer.from(TEXT.replaceAll("\n", "\r\n"))],
-    ["with the line ends of old Macs", Buffer.from(TEXT.replaceAll("\n", "\r"))],
-    ["with blanks around its signs", Buffer.from(TEXT.replaceAll("=", " = "))],
+    ["with Windows line endings", Buffer.from(TEXT.replaceAll("\n", "\r\n"))],
+    ["with classic Mac line endings", Buffer.from(TEXT.replaceAll("\n", "\r"))],
+    ["with spaces around the equals signs", Buffer.from(TEXT.replaceAll("=", " = "))],
   ] as const) {
     it(`is read ${how}`, () => {
       const decoded = decodeMetaProperties(bytes);

@@ -6,7 +6,7 @@ import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { describe, it } from "node:test";
 import { gunzipSync } from "node:zlib";
-import { LogDesk } from "../support/log-desk.ts";
+import { LogFixture } from "../support/log-desk.ts";
 import { directory } from "../support/log-fixtures.ts";
 import { committedOf } from "../support/read-committed.ts";
 
@@ -23,19 +23,19 @@ const path =
 const recorded = JSON.parse(gunzipSync(readFileSync(path)).toString()) as Recorded;
 const indexes = Object.keys(recorded.files).filter((name) => name.endsWith(".txnindex"));
 
-function deskWith(isKept: (name: string) => boolean, cleanStart: boolean): LogDesk {
-  const desk = new LogDesk();
-  for (const name of desk.names()) desk.files.do("unlink", { path: `${directory}/${name}` });
+function fixtureWith(isKept: (name: string) => boolean, cleanStart: boolean): LogFixture {
+  const fixture = new LogFixture();
+  for (const name of fixture.names()) fixture.files.do("unlink", { path: `${directory}/${name}` });
   for (const [name, content] of Object.entries(recorded.files)) {
     if (name === "partition.metadata" || !isKept(name)) continue;
-    desk.files.write(`${directory}/${name}`, Buffer.from(content, "base64"));
+    fixture.files.write(`${directory}/${name}`, Buffer.from(content, "base64"));
   }
-  const report = desk.reopen({ cleanStart, recoveryPoint: 0, logStartOffset: 0 });
+  const report = fixture.reopen({ cleanStart, recoveryPoint: 0, logStartOffset: 0 });
   assert.deepEqual([report.tornBytes, report.damaged], [0, []]);
-  return desk;
+  return fixture;
 }
 
-function readCommitted({ driver, log }: LogDesk, from: number, maxBytes: number): string[] {
+function readCommitted({ driver, log }: LogFixture, from: number, maxBytes: number): string[] {
   const end = log.lastStableOffset(log.logEndOffset);
   const records: string[] = [];
   for (let offset = from; offset < end;) {
@@ -50,8 +50,8 @@ function readCommitted({ driver, log }: LogDesk, from: number, maxBytes: number)
 
 const kept: readonly (readonly [what: string, isKept: (name: string) => boolean])[] = [
   ["as Kafka left them", () => true],
-  ["taken away", (name) => !name.endsWith(".txnindex")],
-  ["taken away from some segments", (name) => indexes.indexOf(name) % 3 !== 0],
+  ["deleted", (name) => !name.endsWith(".txnindex")],
+  ["deleted from some segments", (name) => indexes.indexOf(name) % 3 !== 0],
 ];
 
 describe("a transactional log written by Kafka", () => {
@@ -59,33 +59,33 @@ describe("a transactional log written by Kafka", () => {
     for (const [what, isKept] of kept) {
       it(`${cleanStart ? "clean" : "unclean"} start, indexes ${what}`, () => {
         for (const maxBytes of [1, 300, 1e6]) {
-          const desk = deskWith(isKept, cleanStart);
-          assert.equal(desk.log.lastStableOffset(desk.log.logEndOffset), recorded.lastStableOffset);
-          assert.deepEqual(readCommitted(desk, 0, maxBytes), recorded.committed);
+          const fixture = fixtureWith(isKept, cleanStart);
+          assert.equal(fixture.log.lastStableOffset(fixture.log.logEndOffset), recorded.lastStableOffset);
+          assert.deepEqual(readCommitted(fixture, 0, maxBytes), recorded.committed);
         }
       });
     }
   }
 
   it("returns the same records from any start offset", () => {
-    const desk = deskWith((name) => !name.endsWith(".txnindex"), true);
+    const fixture = fixtureWith((name) => !name.endsWith(".txnindex"), true);
     for (let from = 0; from < recorded.lastStableOffset; from += 7) {
       const expected = recorded.committed.filter((line) => Number.parseInt(line, 10) >= from);
-      assert.deepEqual(readCommitted(desk, from, 200), expected, `from ${from}`);
+      assert.deepEqual(readCommitted(fixture, from, 200), expected, `from ${from}`);
     }
   });
 
   it("rebuilds Kafka's indexes byte for byte, and uses them after a restart", () => {
-    const desk = deskWith((name) => !name.endsWith(".txnindex"), true);
-    readCommitted(desk, 0, 1e6);
-    desk.driver.run(desk.log.close());
+    const fixture = fixtureWith((name) => !name.endsWith(".txnindex"), true);
+    readCommitted(fixture, 0, 1e6);
+    fixture.driver.run(fixture.log.close());
     for (const name of indexes) {
-      const content = desk.files.read(`${directory}/${name}`);
+      const content = fixture.files.read(`${directory}/${name}`);
       assert.equal(Buffer.from(content).toString("base64"), recorded.files[name], name);
     }
-    desk.reopen({ cleanStart: true });
-    const operations = desk.count(() => {
-      assert.deepEqual(readCommitted(desk, 0, 1e6), recorded.committed);
+    fixture.reopen({ cleanStart: true });
+    const operations = fixture.count(() => {
+      assert.deepEqual(readCommitted(fixture, 0, 1e6), recorded.committed);
     });
     // Each segment is read once, without another scan of the whole log.
     assert.ok(operations.filter((operation) => operation === "read").length < 400);

@@ -27,11 +27,11 @@ import {
   recordsIn,
 } from "../support/compaction-fixtures.ts";
 import { START_MS } from "../support/log-fixtures.ts";
-import { logNames, LogDesk } from "../support/log-desk.ts";
+import { logNames, LogFixture } from "../support/log-desk.ts";
 
 const compacted = { cleanupPolicy: ["compact"] as const };
 
-class Desk extends LogDesk {
+class Fixture extends LogFixture {
   readonly written: Found[] = [];
 
   put(records: readonly Keyed[], options: BatchOptions = {}): void {
@@ -59,8 +59,8 @@ class Desk extends LogDesk {
   }
 }
 
-function deskOf(changes: ConstructorParameters<typeof LogDesk>[0] = {}): Desk {
-  return new Desk({ ...compacted, segmentMs: 900_000, ...changes });
+function fixtureOf(changes: ConstructorParameters<typeof LogFixture>[0] = {}): Fixture {
+  return new Fixture({ ...compacted, segmentMs: 900_000, ...changes });
 }
 
 const told = (records: readonly Found[]): string[] =>
@@ -68,61 +68,61 @@ const told = (records: readonly Found[]): string[] =>
 
 describe("compaction", () => {
   it("keeps the last record of every key, at its offset, and never touches the active segment", () => {
-    const desk = deskOf();
-    desk.put([
+    const fixture = fixtureOf();
+    fixture.put([
       { key: "a", value: "1" },
       { key: "b", value: "1" },
     ]);
-    desk.put([{ key: "a", value: "2" }]);
-    desk.put([
+    fixture.put([{ key: "a", value: "2" }]);
+    fixture.put([
       { key: "c", value: "1" },
       { key: "a", value: "3" },
     ]);
-    desk.rollNow();
-    desk.put([{ key: "b", value: "2" }]);
-    const report = desk.compact();
+    fixture.rollNow();
+    fixture.put([{ key: "b", value: "2" }]);
+    const report = fixture.compact();
     assert.equal(report?.cleanedTo, 5);
     assert.equal(report.keysMapped, 3);
-    assert.deepEqual(told(desk.records()), ["1 b=1", "3 c=1", "4 a=3", "5 b=2"]);
-    assert.equal(desk.log.logEndOffset, 6);
-    assert.equal(desk.compact(), undefined, "there is nothing more to do");
+    assert.deepEqual(told(fixture.records()), ["1 b=1", "3 c=1", "4 a=3", "5 b=2"]);
+    assert.equal(fixture.log.logEndOffset, 6);
+    assert.equal(fixture.compact(), undefined, "there is nothing more to do");
   });
 
   it("returns the next batch for a read inside a gap", () => {
-    const desk = deskOf();
-    for (const value of ["1", "2", "3"]) desk.put([{ key: "a", value }]);
-    desk.put([{ key: "b", value: "1" }]);
-    desk.rollNow();
-    desk.put([{ key: "z", value: "1" }]);
-    desk.compact();
-    for (const from of [0, 1, 2]) assert.deepEqual(told(desk.records(from)), told(desk.records(2)));
-    assert.deepEqual(told(desk.records(1)), ["2 a=3", "3 b=1", "4 z=1"]);
-    assert.deepEqual(told(desk.records(3)), ["3 b=1", "4 z=1"]);
+    const fixture = fixtureOf();
+    for (const value of ["1", "2", "3"]) fixture.put([{ key: "a", value }]);
+    fixture.put([{ key: "b", value: "1" }]);
+    fixture.rollNow();
+    fixture.put([{ key: "z", value: "1" }]);
+    fixture.compact();
+    for (const from of [0, 1, 2]) assert.deepEqual(told(fixture.records(from)), told(fixture.records(2)));
+    assert.deepEqual(told(fixture.records(1)), ["2 a=3", "3 b=1", "4 z=1"]);
+    assert.deepEqual(told(fixture.records(3)), ["3 b=1", "4 z=1"]);
   });
 
   for (const compression of ["none", "gzip", "snappy", "lz4", "zstd"] satisfies CodecName[]) {
     it(`rebuilds only batches that lose records, and keeps their codec: ${compression}`, () => {
-      const desk = deskOf();
+      const fixture = fixtureOf();
       const value = "x".repeat(200);
-      desk.put(
+      fixture.put(
         [
           { key: "a", value },
           { key: "b", value },
         ],
         { compression, leaderEpoch: 3 },
       );
-      desk.put(
+      fixture.put(
         [
           { key: "c", value },
           { key: "d", value },
         ],
         { compression, leaderEpoch: 3 },
       );
-      const untouched = desk.batches()[1]!;
-      desk.put([{ key: "a", value: "2" }], { compression, leaderEpoch: 4 });
-      desk.rollNow();
-      desk.compact();
-      const [first, second, third] = desk.batches();
+      const untouched = fixture.batches()[1]!;
+      fixture.put([{ key: "a", value: "2" }], { compression, leaderEpoch: 4 });
+      fixture.rollNow();
+      fixture.compact();
+      const [first, second, third] = fixture.batches();
       assert.deepEqual(second, untouched);
       assert.equal(codecNameOf(first!), compression);
       assert.ok(isCrcRight(first!) && isCrcRight(third!));
@@ -131,212 +131,212 @@ describe("compaction", () => {
         [0, 1, 1, 3],
       );
       assert.deepEqual(
-        desk.records(),
-        desk.written.filter(({ offset }) => offset > 0),
+        fixture.records(),
+        fixture.written.filter(({ offset }) => offset > 0),
       );
     });
   }
 
   it("removes a tombstone delete.retention.ms after first seeing it, and no earlier", () => {
-    const desk = deskOf();
-    desk.put([{ key: "a", value: "1" }]);
-    desk.put([
+    const fixture = fixtureOf();
+    fixture.put([{ key: "a", value: "1" }]);
+    fixture.put([
       { key: "b", value: "1" },
       { key: "a", value: null },
     ]);
-    desk.put([{ key: "c", value: "1" }]);
-    desk.rollNow();
-    desk.compact({ deleteRetentionMs: 5_000_000 });
-    assert.deepEqual(told(desk.records()), ["1 b=1", "2 a=null", "3 c=1"]);
-    const [withTombstone, without] = desk.batches();
+    fixture.put([{ key: "c", value: "1" }]);
+    fixture.rollNow();
+    fixture.compact({ deleteRetentionMs: 5_000_000 });
+    assert.deepEqual(told(fixture.records()), ["1 b=1", "2 a=null", "3 c=1"]);
+    const [withTombstone, without] = fixture.batches();
     assert.ok(hasDeleteHorizon(withTombstone!));
-    assert.equal(baseTimestampOf(withTombstone!), desk.nowMs + 5_000_000);
+    assert.equal(baseTimestampOf(withTombstone!), fixture.nowMs + 5_000_000);
     assert.ok(!hasDeleteHorizon(without!));
     assert.deepEqual(
-      desk.records(),
-      desk.written.filter(({ offset }) => offset > 0),
+      fixture.records(),
+      fixture.written.filter(({ offset }) => offset > 0),
       "timestamps and all",
     );
 
-    desk.put([{ key: "x", value: "1" }]);
-    desk.rollNow();
-    desk.compact({ deleteRetentionMs: 5_000_000 });
-    assert.deepEqual(told(desk.records()).slice(0, 2), ["1 b=1", "2 a=null"]);
-    desk.nowMs += 5_000_000;
-    desk.put([{ key: "y", value: "1" }]);
-    desk.rollNow();
-    desk.compact({ deleteRetentionMs: 5_000_000 });
-    assert.deepEqual(told(desk.records()), ["1 b=1", "3 c=1", "4 x=1", "5 y=1"]);
+    fixture.put([{ key: "x", value: "1" }]);
+    fixture.rollNow();
+    fixture.compact({ deleteRetentionMs: 5_000_000 });
+    assert.deepEqual(told(fixture.records()).slice(0, 2), ["1 b=1", "2 a=null"]);
+    fixture.nowMs += 5_000_000;
+    fixture.put([{ key: "y", value: "1" }]);
+    fixture.rollNow();
+    fixture.compact({ deleteRetentionMs: 5_000_000 });
+    assert.deepEqual(told(fixture.records()), ["1 b=1", "3 c=1", "4 x=1", "5 y=1"]);
   });
 
   it("keeps at least the header of a producer's last batch, to preserve its sequence", () => {
-    const desk = deskOf();
+    const fixture = fixtureOf();
     const producer = { producerId: 7, producerEpoch: 1 };
-    desk.put([{ key: "a", value: "1" }], { ...producer, baseSequence: 0 });
-    desk.put([{ key: "a", value: "2" }], { ...producer, baseSequence: 1 });
-    desk.put([{ key: "a", value: "3" }], { producerId: 8, producerEpoch: 0, baseSequence: 0 });
-    desk.rollNow();
-    desk.put([{ key: "z", value: "1" }]);
-    desk.compact();
-    assert.deepEqual(told(desk.records()), ["2 a=3", "3 z=1"]);
-    const [empty] = desk.batches();
+    fixture.put([{ key: "a", value: "1" }], { ...producer, baseSequence: 0 });
+    fixture.put([{ key: "a", value: "2" }], { ...producer, baseSequence: 1 });
+    fixture.put([{ key: "a", value: "3" }], { producerId: 8, producerEpoch: 0, baseSequence: 0 });
+    fixture.rollNow();
+    fixture.put([{ key: "z", value: "1" }]);
+    fixture.compact();
+    assert.deepEqual(told(fixture.records()), ["2 a=3", "3 z=1"]);
+    const [empty] = fixture.batches();
     assert.deepEqual(
       [baseOffsetOf(empty!), recordCountOf(empty!), producerIdOf(empty!), baseSequenceOf(empty!)],
       [1, 0, 7, 1],
     );
-    assert.ok(desk.log.producers.describe(desk.nowMs).length === 2);
-    for (const name of desk.names().filter((each) => each.endsWith(".snapshot"))) {
-      desk.files.do("unlink", { path: `${desk.log.directory}/${name}` });
+    assert.ok(fixture.log.producers.describe(fixture.nowMs).length === 2);
+    for (const name of fixture.names().filter((each) => each.endsWith(".snapshot"))) {
+      fixture.files.do("unlink", { path: `${fixture.log.directory}/${name}` });
     }
-    const before = desk.log.producers.describe(desk.nowMs);
-    desk.driver.run(desk.log.sync());
-    desk.reopen({ recoveryPoint: 0 });
-    assert.deepEqual(desk.log.producers.describe(desk.nowMs), before);
+    const before = fixture.log.producers.describe(fixture.nowMs);
+    fixture.driver.run(fixture.log.sync());
+    fixture.reopen({ recoveryPoint: 0 });
+    assert.deepEqual(fixture.log.producers.describe(fixture.nowMs), before);
   });
 
   it("ignores the timestamps of empty batches in lookups", () => {
-    const desk = deskOf({ segmentBytes: 120 });
-    desk.put([{ key: "a", value: "1", timestampMs: START_MS + 500_000 }]);
-    desk.rollNow();
-    desk.put([{ key: "a", value: "2", timestampMs: START_MS }]);
-    desk.rollNow();
-    desk.put([{ key: "z", value: "1", timestampMs: START_MS - 1 }]);
-    desk.compact();
-    assert.deepEqual(told(desk.records()), ["1 a=2", "2 z=1"]);
-    assert.equal(recordCountOf(desk.batches()[0]!), 0);
-    const newest = () => desk.driver.run(desk.log.maxTimestamp(desk.log.logEndOffset));
+    const fixture = fixtureOf({ segmentBytes: 120 });
+    fixture.put([{ key: "a", value: "1", timestampMs: START_MS + 500_000 }]);
+    fixture.rollNow();
+    fixture.put([{ key: "a", value: "2", timestampMs: START_MS }]);
+    fixture.rollNow();
+    fixture.put([{ key: "z", value: "1", timestampMs: START_MS - 1 }]);
+    fixture.compact();
+    assert.deepEqual(told(fixture.records()), ["1 a=2", "2 z=1"]);
+    assert.equal(recordCountOf(fixture.batches()[0]!), 0);
+    const newest = () => fixture.driver.run(fixture.log.maxTimestamp(fixture.log.logEndOffset));
     assert.equal(newest()?.offset, 1);
-    for (const name of desk.names().filter((each) => each.endsWith("index"))) {
-      desk.files.do("unlink", { path: `${desk.log.directory}/${name}` });
+    for (const name of fixture.names().filter((each) => each.endsWith("index"))) {
+      fixture.files.do("unlink", { path: `${fixture.log.directory}/${name}` });
     }
-    desk.reopen({ cleanStart: false });
+    fixture.reopen({ cleanStart: false });
     assert.equal(newest()?.offset, 1);
   });
 
   it("merges small segments and keeps their indexes correct", () => {
-    const desk = deskOf({ segmentBytes: 2_000, indexIntervalBytes: 100 });
+    const fixture = fixtureOf({ segmentBytes: 2_000, indexIntervalBytes: 100 });
     for (let round = 0; round < 60; round++) {
-      desk.put([{ key: `k${round % 7}`, value: "v".repeat(100) }]);
-      if (round % 3 === 0) desk.put([{ key: `own${round}`, value: "v" }]);
+      fixture.put([{ key: `k${round % 7}`, value: "v".repeat(100) }]);
+      if (round % 3 === 0) fixture.put([{ key: `own${round}`, value: "v" }]);
     }
-    const before = desk.log.segmentCount;
-    desk.rollNow();
-    desk.compact();
+    const before = fixture.log.segmentCount;
+    fixture.rollNow();
+    fixture.compact();
     // Segments are grouped by their size before compaction, so merging takes a second pass.
-    desk.put([{ key: "k0", value: "v" }]);
-    desk.rollNow();
-    desk.compact();
-    assert.ok(desk.log.segmentCount < before / 2, `${before} -> ${desk.log.segmentCount}`);
-    const expected = [...latest(desk.written).values()].sort((a, b) => a.offset - b.offset);
-    assert.deepEqual(desk.records(), expected);
+    fixture.put([{ key: "k0", value: "v" }]);
+    fixture.rollNow();
+    fixture.compact();
+    assert.ok(fixture.log.segmentCount < before / 2, `${before} -> ${fixture.log.segmentCount}`);
+    const expected = [...latest(fixture.written).values()].sort((a, b) => a.offset - b.offset);
+    assert.deepEqual(fixture.records(), expected);
     for (const { offset, timestampMs } of expected) {
-      const found = desk.driver.run(
-        desk.log.offsetForTimestamp(timestampMs, desk.log.logEndOffset),
+      const found = fixture.driver.run(
+        fixture.log.offsetForTimestamp(timestampMs, fixture.log.logEndOffset),
       );
       assert.equal(found?.offset, offset);
     }
-    desk.nowMs += 100_000;
-    desk.driver.run(desk.log.unlinkDue(desk.nowMs));
-    assert.equal(logNames(desk.names()).length, desk.log.segmentCount);
+    fixture.nowMs += 100_000;
+    fixture.driver.run(fixture.log.unlinkDue(fixture.nowMs));
+    assert.equal(logNames(fixture.names()).length, fixture.log.segmentCount);
     assert.deepEqual(
-      desk.names().filter((name) => /deleted|swap|cleaned/.test(name)),
+      fixture.names().filter((name) => /deleted|swap|cleaned/.test(name)),
       [],
     );
     // A reopened log gives the same results, with and without its index files.
     for (const remove of [false, true]) {
-      desk.driver.run(desk.log.close());
-      const indexes = desk.names().filter((name) => remove && name.endsWith("index"));
+      fixture.driver.run(fixture.log.close());
+      const indexes = fixture.names().filter((name) => remove && name.endsWith("index"));
       for (const name of indexes)
-        desk.files.do("unlink", { path: `${desk.log.directory}/${name}` });
-      const report = desk.reopen({ cleanStart: true });
+        fixture.files.do("unlink", { path: `${fixture.log.directory}/${name}` });
+      const report = fixture.reopen({ cleanStart: true });
       assert.deepEqual(report.damaged, []);
-      assert.deepEqual(desk.records(), expected);
+      assert.deepEqual(fixture.records(), expected);
     }
   });
 
   it("makes several passes when the map is too small for all keys", () => {
-    const desk = deskOf({ segmentBytes: 1_500 });
+    const fixture = fixtureOf({ segmentBytes: 1_500 });
     for (let round = 0; round < 4; round++) {
-      for (let key = 0; key < 40; key++) desk.put([{ key: `k${key}`, value: `${round}` }]);
+      for (let key = 0; key < 40; key++) fixture.put([{ key: `k${key}`, value: `${round}` }]);
     }
-    desk.rollNow();
-    const report = desk.compact({ mapBytes: 24 * 12 });
+    fixture.rollNow();
+    const report = fixture.compact({ mapBytes: 24 * 12 });
     assert.ok(report !== undefined && report.keysMapped <= 12);
     assert.equal(report.cleanedTo, 160);
     assert.deepEqual(
-      desk.records(),
-      desk.written.filter(({ offset }) => offset >= 120),
+      fixture.records(),
+      fixture.written.filter(({ offset }) => offset >= 120),
     );
   });
 
   it("honors the dirty ratio and the minimum and maximum lag", () => {
-    const desk = deskOf();
-    for (let at = 0; at < 10; at++) desk.put([{ key: "a", value: "1", timestampMs: desk.nowMs }]);
+    const fixture = fixtureOf();
+    for (let at = 0; at < 10; at++) fixture.put([{ key: "a", value: "1", timestampMs: fixture.nowMs }]);
     const ripe = { minCompactionLagMs: 2_000_000 };
-    desk.rollNow();
-    assert.equal(desk.compact(ripe), undefined, "too young");
-    desk.nowMs += 2_000_000;
-    assert.ok(desk.compact(ripe) !== undefined);
+    fixture.rollNow();
+    assert.equal(fixture.compact(ripe), undefined, "too young");
+    fixture.nowMs += 2_000_000;
+    assert.ok(fixture.compact(ripe) !== undefined);
     for (let at = 0; at < 10; at++)
-      desk.put([{ key: `b${at}`, value: "1", timestampMs: desk.nowMs }]);
-    desk.rollNow();
-    desk.compact();
-    desk.put([{ key: "c", value: "1", timestampMs: desk.nowMs }]);
-    desk.rollNow();
-    assert.equal(desk.compact({ minCleanableDirtyRatio: 0.5 }), undefined, "not dirty enough");
+      fixture.put([{ key: `b${at}`, value: "1", timestampMs: fixture.nowMs }]);
+    fixture.rollNow();
+    fixture.compact();
+    fixture.put([{ key: "c", value: "1", timestampMs: fixture.nowMs }]);
+    fixture.rollNow();
+    assert.equal(fixture.compact({ minCleanableDirtyRatio: 0.5 }), undefined, "not dirty enough");
     const impatient = { minCleanableDirtyRatio: 0.5, maxCompactionLagMs: 500_000 };
-    assert.ok(desk.compact(impatient) !== undefined, "overdue");
+    assert.ok(fixture.compact(impatient) !== undefined, "overdue");
   });
 
   it("removes records without a key", () => {
-    const desk = deskOf();
-    desk.put([
+    const fixture = fixtureOf();
+    fixture.put([
       { key: null, value: "1" },
       { key: "a", value: "1" },
     ]);
-    desk.rollNow();
-    desk.compact();
-    assert.deepEqual(told(desk.records()), ["1 a=1"]);
+    fixture.rollNow();
+    fixture.compact();
+    assert.deepEqual(told(fixture.records()), ["1 a=1"]);
   });
 
   it("fails on a corrupt segment and leaves it unchanged", () => {
-    const desk = deskOf();
-    desk.put([{ key: "a", value: "1" }]);
-    desk.put([{ key: "a", value: "2" }]);
-    desk.rollNow();
-    const path = `${desk.log.directory}/00000000000000000000.log`;
-    const sound = desk.files.read(path);
+    const fixture = fixtureOf();
+    fixture.put([{ key: "a", value: "1" }]);
+    fixture.put([{ key: "a", value: "2" }]);
+    fixture.rollNow();
+    const path = `${fixture.log.directory}/00000000000000000000.log`;
+    const sound = fixture.files.read(path);
     // Corrupt a record, and then a base offset, which the checksum doesn't cover.
     for (const at of [70, 80]) {
       const bytes = sound.slice();
       bytes[at]! ^= 1;
-      desk.files.write(path, bytes);
-      assert.equal(desk.fault(compact(desk.log, desk.nowMs)), "corrupt");
-      assert.deepEqual(desk.files.read(path), bytes);
+      fixture.files.write(path, bytes);
+      assert.equal(fixture.fault(compact(fixture.log, fixture.nowMs)), "corrupt");
+      assert.deepEqual(fixture.files.read(path), bytes);
     }
   });
 
   it("respects the log start offset, and also deletes by age with compact,delete", () => {
-    const desk = deskOf({ cleanupPolicy: ["compact", "delete"], retentionMs: 10_000_000 });
-    desk.put([{ key: "a", value: "1", timestampMs: desk.nowMs }]);
-    desk.put([{ key: "b", value: "1", timestampMs: desk.nowMs }]);
-    desk.rollNow();
-    desk.put([{ key: "a", value: "2", timestampMs: desk.nowMs }]);
-    desk.rollNow();
-    desk.compact({ deleteRetentionMs: 0 });
-    assert.deepEqual(told(desk.records()), ["1 b=1", "2 a=2"]);
-    desk.nowMs = START_MS + 10_000_000;
-    desk.put([{ key: "c", value: "1", timestampMs: desk.nowMs }]);
-    desk.rollNow();
-    desk.nowMs = START_MS + 12_500_000;
-    desk.driver.run(desk.log.applyRetention(desk.nowMs, desk.log.logEndOffset));
-    assert.deepEqual(told(desk.records()), ["3 c=1"]);
+    const fixture = fixtureOf({ cleanupPolicy: ["compact", "delete"], retentionMs: 10_000_000 });
+    fixture.put([{ key: "a", value: "1", timestampMs: fixture.nowMs }]);
+    fixture.put([{ key: "b", value: "1", timestampMs: fixture.nowMs }]);
+    fixture.rollNow();
+    fixture.put([{ key: "a", value: "2", timestampMs: fixture.nowMs }]);
+    fixture.rollNow();
+    fixture.compact({ deleteRetentionMs: 0 });
+    assert.deepEqual(told(fixture.records()), ["1 b=1", "2 a=2"]);
+    fixture.nowMs = START_MS + 10_000_000;
+    fixture.put([{ key: "c", value: "1", timestampMs: fixture.nowMs }]);
+    fixture.rollNow();
+    fixture.nowMs = START_MS + 12_500_000;
+    fixture.driver.run(fixture.log.applyRetention(fixture.nowMs, fixture.log.logEndOffset));
+    assert.deepEqual(told(fixture.records()), ["3 c=1"]);
   });
 
   it("matches a simple model for random writes", () => {
     for (let seed = 1; seed <= 25; seed++) {
       const prng = new Prng(seed, "compaction");
-      const desk = deskOf({ segmentBytes: 1_200, indexIntervalBytes: prng.pick([0, 200, 4096]) });
+      const fixture = fixtureOf({ segmentBytes: 1_200, indexIntervalBytes: prng.pick([0, 200, 4096]) });
       let cleanedTo = 0;
       for (let round = 0; round < 4; round++) {
         for (let batch = prng.between(1, 25); batch > 0; batch--) {
@@ -345,27 +345,27 @@ describe("compaction", () => {
             value: prng.chance(0.2) ? null : "v".repeat(prng.below(60)),
           }));
           const compression = prng.pick(["none", "lz4", "zstd"] as const);
-          desk.put(records, { compression });
+          fixture.put(records, { compression });
         }
-        desk.rollNow();
+        fixture.rollNow();
         const changes = {
           deleteRetentionMs: prng.pick([0, 10_000_000]),
           mapBytes: prng.pick([240, 1e6]),
         };
-        cleanedTo = desk.compact(changes)?.cleanedTo ?? cleanedTo;
-        judge(desk, cleanedTo, seed);
+        cleanedTo = fixture.compact(changes)?.cleanedTo ?? cleanedTo;
+        judge(fixture, cleanedTo, seed);
       }
     }
   });
 });
 
-function judge(desk: Desk, cleanedTo: number, seed: number): void {
-  const records = desk.records();
+function judge(fixture: Fixture, cleanedTo: number, seed: number): void {
+  const records = fixture.records();
   const note = `seed ${seed}`;
-  const byOffset = new Map(desk.written.map((record) => [record.offset, record]));
+  const byOffset = new Map(fixture.written.map((record) => [record.offset, record]));
   for (const record of records) assert.deepEqual(record, byOffset.get(record.offset), note);
   const kept = new Set(records.map(({ offset }) => offset));
-  for (const [key, last] of latest(desk.written)) {
+  for (const [key, last] of latest(fixture.written)) {
     const isThere = kept.has(last.offset);
     assert.ok(isThere || last.value === null, `${note}: ${key} has lost its last value`);
     // A deleted key stays deleted after its tombstone is removed.

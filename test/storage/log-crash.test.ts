@@ -239,7 +239,7 @@ function isUndecidable(promised: Promised, { fromOffset, fromPosition }: Damaged
   return tail > 0 && tail < 16 && fromOffset >= promised.durableEnd;
 }
 
-const told = (range: DamagedRange): string => `taken for damaged: ${JSON.stringify(range)}`;
+const told = (range: DamagedRange): string => `reported as damaged: ${JSON.stringify(range)}`;
 
 /** Checks that the epochs and producer states match the batches. */
 function judgeDerived(log: Log, batches: readonly Batch[]): void {

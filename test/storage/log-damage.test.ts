@@ -10,7 +10,7 @@ import { batchInfoAt, Log } from "../../src/storage/log.ts";
 import type { Batch, RecoveryReport } from "../../src/storage/log.ts";
 import type { Bench } from "../support/log-fixtures.ts";
 import { batchOf, benchOf, optionsOf, START_MS } from "../support/log-fixtures.ts";
-import { LogDesk } from "../support/log-desk.ts";
+import { LogFixture } from "../support/log-desk.ts";
 import type { Driver } from "../support/run-routine.ts";
 
 const changes = { segmentBytes: 3_000, indexIntervalBytes: 300 };
@@ -95,7 +95,7 @@ function judge(story: Story, cleanStart: boolean): RecoveryReport {
   assert.ok(opened?.ok === true, JSON.stringify(opened));
   const { log, report } = opened.value;
   assert.ok(log.logEndOffset >= story.logEndOffset, `ends at ${log.logEndOffset}`);
-  assert.equal(report.tornBytes, 0, "sound bytes were cut off");
+  assert.equal(report.tornBytes, 0, "valid bytes were truncated");
   assert.ok(served(driver, log, story.batches) >= COUNT - 1);
   goOn(driver, log);
   return report;
@@ -124,19 +124,19 @@ describe("a log with a flipped bit", () => {
   }
 
   it("never silently skips a batch with a corrupt base offset, at any position", () => {
-    const desk = new LogDesk({ segmentBytes: 400 });
-    for (let at = 0; at < 12; at++) desk.append();
-    desk.driver.run(desk.log.close());
-    const path = `${desk.log.directory}/00000000000000000000.log`;
-    const sound = desk.files.read(path);
+    const fixture = new LogFixture({ segmentBytes: 400 });
+    for (let at = 0; at < 12; at++) fixture.append();
+    fixture.driver.run(fixture.log.close());
+    const path = `${fixture.log.directory}/00000000000000000000.log`;
+    const sound = fixture.files.read(path);
     for (let at = 0; at < sound.length; at += batchSizeAt(sound, at)) {
       const { baseOffset } = batchInfoAt(sound, at);
       for (const bit of seeds(64)) {
         const bad = sound.slice();
         bad[at + (bit >> 3)]! ^= 1 << (bit & 7);
-        desk.files.write(path, bad);
-        desk.reopen({ cleanStart: true });
-        const fault = desk.fault(desk.log.read(baseOffset, 1, desk.log.logEndOffset, true));
+        fixture.files.write(path, bad);
+        fixture.reopen({ cleanStart: true });
+        const fault = fixture.fault(fixture.log.read(baseOffset, 1, fixture.log.logEndOffset, true));
         assert.equal(fault, "corrupt", `offset ${baseOffset}, bit ${bit}`);
       }
     }
@@ -218,7 +218,7 @@ describe("a segment file that shrinks while the log is open", () => {
     for (const left of [size, size + 10, size + 70]) {
       driver.run(disk("truncate", { path, size: left }));
       const before = bench.sim.operations;
-      bench.sim.beforeOperation = (count) => assert.ok(count < before + 100, "it reads for ever");
+      bench.sim.beforeOperation = (count) => assert.ok(count < before + 100, "the read loop never ends");
       assert.equal(driver.try(log.read(2, 1_000, log.logEndOffset, true))?.ok, false);
       const sound = driver.run(log.read(1, 1_000, log.logEndOffset, true));
       assert.deepEqual(sound, batches[1]!.bytes);

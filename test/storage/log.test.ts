@@ -7,76 +7,76 @@ import { FaultRaised } from "../../protocol/src/base/outcome.ts";
 import type { Disk } from "../../src/runtime/ports.ts";
 import { memoryDisk } from "../../src/storage/memory-disk.ts";
 import { batchOf, START_MS } from "../support/log-fixtures.ts";
-import { logNames, LogDesk } from "../support/log-desk.ts";
+import { logNames, LogFixture } from "../support/log-desk.ts";
 
 describe("appending", () => {
   it("rolls by size, and writes indexes and a snapshot", () => {
-    const desk = new LogDesk({ segmentBytes: 500, indexIntervalBytes: 100 });
-    for (let at = 0; at < 12; at++) desk.append();
-    const bases = logNames(desk.names());
+    const fixture = new LogFixture({ segmentBytes: 500, indexIntervalBytes: 100 });
+    for (let at = 0; at < 12; at++) fixture.append();
+    const bases = logNames(fixture.names());
     assert.ok(bases.length > 1);
     for (const base of bases.slice(0, -1)) {
       const stem = String(base).padStart(20, "0");
-      assert.ok(desk.names().includes(`${stem}.index`));
-      assert.ok(desk.names().includes(`${stem}.timeindex`));
+      assert.ok(fixture.names().includes(`${stem}.index`));
+      assert.ok(fixture.names().includes(`${stem}.timeindex`));
     }
-    assert.ok(desk.names().includes(`${String(bases.at(-1)).padStart(20, "0")}.snapshot`));
+    assert.ok(fixture.names().includes(`${String(bases.at(-1)).padStart(20, "0")}.snapshot`));
   });
 
   it("rolls when a batch is more than segment.ms newer than the segment's first", () => {
-    const desk = new LogDesk({ segmentMs: 1_000 });
-    desk.append({ timestampMs: 5_000 });
-    desk.append({ timestampMs: 6_000 });
-    assert.equal(desk.log.segmentCount, 1);
-    desk.append({ timestampMs: 6_001 });
-    assert.deepEqual(logNames(desk.names()), [0, 2]);
+    const fixture = new LogFixture({ segmentMs: 1_000 });
+    fixture.append({ timestampMs: 5_000 });
+    fixture.append({ timestampMs: 6_000 });
+    assert.equal(fixture.log.segmentCount, 1);
+    fixture.append({ timestampMs: 6_001 });
+    assert.deepEqual(logNames(fixture.names()), [0, 2]);
     // The first timestamp is reloaded after a restart.
-    desk.driver.run(desk.log.close());
-    desk.reopen({ cleanStart: true });
-    desk.append({ timestampMs: 7_002 });
-    assert.deepEqual(logNames(desk.names()), [0, 2, 3]);
+    fixture.driver.run(fixture.log.close());
+    fixture.reopen({ cleanStart: true });
+    fixture.append({ timestampMs: 7_002 });
+    assert.deepEqual(logNames(fixture.names()), [0, 2, 3]);
   });
 
   it("rolls by wall-clock time in rollIfDue, or when records have no timestamps", () => {
-    const desk = new LogDesk({ segmentMs: 1_000 });
-    desk.append({ timestampMs: -1 });
-    desk.nowMs += 1_001;
-    desk.append({ timestampMs: -1 });
-    assert.equal(desk.log.segmentCount, 2);
-    desk.nowMs += 1_001;
-    desk.driver.run(desk.log.rollIfDue(desk.nowMs));
-    assert.equal(desk.log.segmentCount, 3);
-    desk.nowMs += 10_000;
-    desk.driver.run(desk.log.rollIfDue(desk.nowMs));
-    assert.equal(desk.log.segmentCount, 3, "an empty segment is not rolled");
+    const fixture = new LogFixture({ segmentMs: 1_000 });
+    fixture.append({ timestampMs: -1 });
+    fixture.nowMs += 1_001;
+    fixture.append({ timestampMs: -1 });
+    assert.equal(fixture.log.segmentCount, 2);
+    fixture.nowMs += 1_001;
+    fixture.driver.run(fixture.log.rollIfDue(fixture.nowMs));
+    assert.equal(fixture.log.segmentCount, 3);
+    fixture.nowMs += 10_000;
+    fixture.driver.run(fixture.log.rollIfDue(fixture.nowMs));
+    assert.equal(fixture.log.segmentCount, 3, "an empty segment is not rolled");
   });
 
   it("rolls when an index is full", () => {
-    const desk = new LogDesk({ segmentIndexBytes: 48, indexIntervalBytes: 0 });
-    for (let at = 0; at < 20; at++) desk.append();
-    assert.ok(desk.log.segmentCount > 3, `${desk.log.segmentCount} segments`);
+    const fixture = new LogFixture({ segmentIndexBytes: 48, indexIntervalBytes: 0 });
+    for (let at = 0; at < 20; at++) fixture.append();
+    assert.ok(fixture.log.segmentCount > 3, `${fixture.log.segmentCount} segments`);
   });
 
   it("rolls before an offset gets too far from the segment's base", () => {
-    const desk = new LogDesk();
-    desk.append();
+    const fixture = new LogFixture();
+    fixture.append();
     const far = 0x7fff_ffff;
     const near = batchOf(far, { timestampMs: START_MS });
-    desk.driver.run(desk.log.append(near.bytes, near.info, desk.nowMs));
-    assert.equal(desk.log.segmentCount, 1);
-    desk.append({ timestampMs: START_MS });
-    assert.deepEqual(logNames(desk.names()), [0, far + 1]);
-    assert.equal(desk.read(far).length, near.bytes.length);
-    assert.equal(desk.read(5).length, near.bytes.length, "the next batch after a gap");
+    fixture.driver.run(fixture.log.append(near.bytes, near.info, fixture.nowMs));
+    assert.equal(fixture.log.segmentCount, 1);
+    fixture.append({ timestampMs: START_MS });
+    assert.deepEqual(logNames(fixture.names()), [0, far + 1]);
+    assert.equal(fixture.read(far).length, near.bytes.length);
+    assert.equal(fixture.read(5).length, near.bytes.length, "the next batch after a gap");
   });
 
   it("appends several batches with one write", () => {
-    const desk = new LogDesk({ segmentBytes: 1_000 });
+    const fixture = new LogFixture({ segmentBytes: 1_000 });
     const batches = Array.from({ length: 20 }, (_, offset) => batchOf(offset));
-    const asked = desk.count(() => desk.driver.run(desk.log.appendAll(batches, desk.nowMs)));
+    const asked = fixture.count(() => fixture.driver.run(fixture.log.appendAll(batches, fixture.nowMs)));
     assert.ok(asked.filter((each) => each === "write").length <= 8, asked.join(" "));
-    assert.equal(desk.log.logEndOffset, 20);
-    assert.deepEqual(desk.read(19), batches[19]!.bytes);
+    assert.equal(fixture.log.logEndOffset, 20);
+    assert.deepEqual(fixture.read(19), batches[19]!.bytes);
   });
 
   it("writes batches that are adjacent in memory as one chunk", () => {
@@ -88,7 +88,7 @@ describe("appending", () => {
         return below.submit(request, done);
       },
     };
-    const desk = new LogDesk({}, noted);
+    const fixture = new LogFixture({}, noted);
     const single = Array.from({ length: 300 }, (_, offset) => batchOf(offset));
     const together = new Uint8Array(Buffer.concat(single.map(({ bytes }) => bytes)));
     let at = 0;
@@ -98,10 +98,10 @@ describe("appending", () => {
     });
     pieces.length = 0;
     const apart = batchOf(300);
-    desk.driver.run(desk.log.appendAll([...batches, apart], desk.nowMs));
+    fixture.driver.run(fixture.log.appendAll([...batches, apart], fixture.nowMs));
     assert.deepEqual(pieces, [2]);
-    assert.deepEqual(desk.read(150).subarray(0, batches[150]!.bytes.length), batches[150]!.bytes);
-    assert.deepEqual(desk.read(300), apart.bytes);
+    assert.deepEqual(fixture.read(150).subarray(0, batches[150]!.bytes.length), batches[150]!.bytes);
+    assert.deepEqual(fixture.read(300), apart.bytes);
   });
 
   it("leaves no partial batch on a full disk, and continues once there's space", () => {
@@ -116,34 +116,34 @@ describe("appending", () => {
         return roomy.submit({ operation: "write", args: { path, position, chunks: part } }, done);
       },
     };
-    const desk = new LogDesk({}, below);
-    desk.append();
-    const size = desk.log.sizeBytes;
+    const fixture = new LogFixture({}, below);
+    fixture.append();
+    const size = fixture.log.sizeBytes;
     full = true;
     const batch = batchOf(1);
-    assert.equal(desk.fault(desk.log.append(batch.bytes, batch.info, desk.nowMs)), "ENOSPC");
-    assert.equal(desk.log.logEndOffset, 1);
-    assert.equal(desk.files.read(desk.log.activePath()).length, size);
-    assert.equal(desk.read(0).length, size);
+    assert.equal(fixture.fault(fixture.log.append(batch.bytes, batch.info, fixture.nowMs)), "ENOSPC");
+    assert.equal(fixture.log.logEndOffset, 1);
+    assert.equal(fixture.files.read(fixture.log.activePath()).length, size);
+    assert.equal(fixture.read(0).length, size);
     full = false;
-    desk.append();
-    assert.equal(desk.log.logEndOffset, 2);
-    assert.equal(desk.reopen().tornBytes, 0);
+    fixture.append();
+    assert.equal(fixture.log.logEndOffset, 2);
+    assert.equal(fixture.reopen().tornBytes, 0);
   });
 
   it("fails with EIO if a partial write can't be truncated", () => {
-    const desk = new LogDesk();
-    desk.disk.failNext("write", "ENOSPC");
-    desk.disk.failNext("truncate", "EIO");
+    const fixture = new LogFixture();
+    fixture.disk.failNext("write", "ENOSPC");
+    fixture.disk.failNext("truncate", "EIO");
     const batch = batchOf(0);
-    assert.equal(desk.fault(desk.log.append(batch.bytes, batch.info, desk.nowMs)), "EIO");
+    assert.equal(fixture.fault(fixture.log.append(batch.bytes, batch.info, fixture.nowMs)), "EIO");
   });
 
   it("needs one disk write per append", () => {
-    const desk = new LogDesk();
-    desk.append();
+    const fixture = new LogFixture();
+    fixture.append();
     assert.deepEqual(
-      desk.count(() => desk.append()),
+      fixture.count(() => fixture.append()),
       ["write"],
     );
   });
@@ -151,51 +151,51 @@ describe("appending", () => {
 
 describe("reading", () => {
   it("continues a sequential read with one operation, and reads nothing twice", () => {
-    const desk = new LogDesk({ indexIntervalBytes: 200 });
-    for (let at = 0; at < 100; at++) desk.append({ valueBytes: 100 });
+    const fixture = new LogFixture({ indexIntervalBytes: 200 });
+    for (let at = 0; at < 100; at++) fixture.append({ valueBytes: 100 });
     let offset = 0;
-    let bytes = desk.read(0, 500);
+    let bytes = fixture.read(0, 500);
     while (bytes.length > 0) {
       offset += Math.round(bytes.length / 170);
       if (offset >= 99) break;
-      const asked = desk.count(() => (bytes = desk.read(offset, 500)));
+      const asked = fixture.count(() => (bytes = fixture.read(offset, 500)));
       assert.deepEqual(asked, ["read"]);
     }
-    assert.equal(desk.log.logEndOffset, 100);
+    assert.equal(fixture.log.logEndOffset, 100);
   });
 
   it("returns an oversized batch whole or not at all", () => {
-    const desk = new LogDesk({ segmentBytes: 10_000_000 });
-    desk.append();
-    desk.append({ valueBytes: 3_000_000 });
-    desk.append();
-    assert.ok(desk.read(1, 1).length > 3_000_000);
-    const bytes = desk.driver.run(desk.log.read(1, 1_000, 3, false));
+    const fixture = new LogFixture({ segmentBytes: 10_000_000 });
+    fixture.append();
+    fixture.append({ valueBytes: 3_000_000 });
+    fixture.append();
+    assert.ok(fixture.read(1, 1).length > 3_000_000);
+    const bytes = fixture.driver.run(fixture.log.read(1, 1_000, 3, false));
     assert.equal(bytes.length, 0);
-    assert.equal(desk.read(2, 1).length, desk.read(0, 1).length);
+    assert.equal(fixture.read(2, 1).length, fixture.read(0, 1).length);
     // Without a hint, the read has to skip the large batch.
-    desk.driver.run(desk.log.close());
-    desk.reopen({ cleanStart: true });
-    assert.equal(desk.read(2, 1).length, desk.read(0, 1).length);
+    fixture.driver.run(fixture.log.close());
+    fixture.reopen({ cleanStart: true });
+    assert.equal(fixture.read(2, 1).length, fixture.read(0, 1).length);
   });
 
   it("refuses offsets outside the log", () => {
-    const desk = new LogDesk();
-    for (let at = 0; at < 5; at++) desk.append();
-    desk.driver.run(desk.log.advanceLogStart(2, desk.nowMs));
+    const fixture = new LogFixture();
+    for (let at = 0; at < 5; at++) fixture.append();
+    fixture.driver.run(fixture.log.advanceLogStart(2, fixture.nowMs));
     for (const offset of [-1, 0, 1, 6]) {
-      assert.equal(desk.fault(desk.log.read(offset, 100, 5, true)), "refused", `${offset}`);
+      assert.equal(fixture.fault(fixture.log.read(offset, 100, 5, true)), "refused", `${offset}`);
     }
-    assert.equal(desk.read(5).length, 0);
+    assert.equal(fixture.read(5).length, 0);
   });
 
   it("restarts when retention removes its segment during the read", () => {
-    const desk = new LogDesk({ segmentBytes: 300, retentionBytes: 100 });
-    for (let at = 0; at < 10; at++) desk.append();
-    const reading = desk.log.read(0, 100, 10, true);
+    const fixture = new LogFixture({ segmentBytes: 300, retentionBytes: 100 });
+    for (let at = 0; at < 10; at++) fixture.append();
+    const reading = fixture.log.read(0, 100, 10, true);
     const first = reading.next();
     assert.equal(first.done, false);
-    desk.driver.run(desk.log.applyRetention(desk.nowMs, 10));
+    fixture.driver.run(fixture.log.applyRetention(fixture.nowMs, 10));
     // The disk's reply to the pending read.
     const missing = { ok: false, fault: "ENOENT", detail: "renamed" };
     assert.throws(
@@ -205,126 +205,126 @@ describe("reading", () => {
   });
 
   it("returns buffers that the caller owns", () => {
-    const desk = new LogDesk();
-    desk.append();
-    const bytes = desk.read(0);
+    const fixture = new LogFixture();
+    fixture.append();
+    const bytes = fixture.read(0);
     bytes.fill(0);
-    assert.notDeepEqual(desk.read(0), bytes);
+    assert.notDeepEqual(fixture.read(0), bytes);
   });
 });
 
 describe("timestamp lookups", () => {
-  const found = (desk: LogDesk, timestamp: number) => {
-    const { log } = desk;
-    const result = desk.driver.run(log.offsetForTimestamp(timestamp, log.logEndOffset));
+  const found = (fixture: LogFixture, timestamp: number) => {
+    const { log } = fixture;
+    const result = fixture.driver.run(log.offsetForTimestamp(timestamp, log.logEndOffset));
     return result === null ? null : [result.offset, result.timestamp, result.leaderEpoch];
   };
 
   it("find the record inside a batch, compressed or not", () => {
-    const desk = new LogDesk({ indexIntervalBytes: 100 });
+    const fixture = new LogFixture({ indexIntervalBytes: 100 });
     for (const compression of ["none", "gzip", "none"] as const) {
-      const timestampMs = 1_000 + desk.log.logEndOffset * 10;
-      desk.append({ records: 10, stepMs: 10, timestampMs, compression, leaderEpoch: 3 });
+      const timestampMs = 1_000 + fixture.log.logEndOffset * 10;
+      fixture.append({ records: 10, stepMs: 10, timestampMs, compression, leaderEpoch: 3 });
     }
-    assert.deepEqual(found(desk, 0), [0, 1_000, 3]);
-    assert.deepEqual(found(desk, 1_035), [4, 1_040, 3]);
-    assert.deepEqual(found(desk, 1_151), [16, 1_160, 3]);
-    assert.deepEqual(found(desk, 1_290), [29, 1_290, 3]);
-    assert.equal(found(desk, 1_291), null);
-    const { log } = desk;
+    assert.deepEqual(found(fixture, 0), [0, 1_000, 3]);
+    assert.deepEqual(found(fixture, 1_035), [4, 1_040, 3]);
+    assert.deepEqual(found(fixture, 1_151), [16, 1_160, 3]);
+    assert.deepEqual(found(fixture, 1_290), [29, 1_290, 3]);
+    assert.equal(found(fixture, 1_291), null);
+    const { log } = fixture;
     assert.equal(
-      desk.driver.run(log.offsetForTimestamp(1_151, 16)),
+      fixture.driver.run(log.offsetForTimestamp(1_151, 16)),
       null,
       "beyond what is visible",
     );
   });
 
   it("use one timestamp for a whole batch with LogAppendTime", () => {
-    const desk = new LogDesk();
-    desk.append({ records: 5, stepMs: 10, timestampMs: 1_000, logAppendTimeMs: 5_000 });
-    desk.append({ records: 5, stepMs: 10, timestampMs: 1_000, logAppendTimeMs: 6_000 });
-    assert.deepEqual(found(desk, 1_010), [0, 5_000, 0]);
-    assert.deepEqual(found(desk, 5_001), [5, 6_000, 0]);
+    const fixture = new LogFixture();
+    fixture.append({ records: 5, stepMs: 10, timestampMs: 1_000, logAppendTimeMs: 5_000 });
+    fixture.append({ records: 5, stepMs: 10, timestampMs: 1_000, logAppendTimeMs: 6_000 });
+    assert.deepEqual(found(fixture, 1_010), [0, 5_000, 0]);
+    assert.deepEqual(found(fixture, 5_001), [5, 6_000, 0]);
   });
 
   it("find the first record with the largest timestamp, in any segment", () => {
-    const desk = new LogDesk({ segmentBytes: 300 });
-    for (const timestampMs of [5, 9, 3, 9, 1, 2, 9, 4]) desk.append({ timestampMs });
-    const latest = desk.driver.run(desk.log.maxTimestamp(8));
+    const fixture = new LogFixture({ segmentBytes: 300 });
+    for (const timestampMs of [5, 9, 3, 9, 1, 2, 9, 4]) fixture.append({ timestampMs });
+    const latest = fixture.driver.run(fixture.log.maxTimestamp(8));
     assert.deepEqual(latest, { offset: 1, timestamp: 9, leaderEpoch: 0 });
-    desk.driver.run(desk.log.advanceLogStart(2, desk.nowMs));
-    assert.equal(desk.driver.run(desk.log.maxTimestamp(8))?.offset, 3);
-    assert.equal(desk.driver.run(new LogDesk().log.maxTimestamp(0)), null);
+    fixture.driver.run(fixture.log.advanceLogStart(2, fixture.nowMs));
+    assert.equal(fixture.driver.run(fixture.log.maxTimestamp(8))?.offset, 3);
+    assert.equal(fixture.driver.run(new LogFixture().log.maxTimestamp(0)), null);
   });
 
   it("retry when retention removes a segment meanwhile", () => {
-    const desk = new LogDesk({ segmentBytes: 300, retentionBytes: 300 });
-    for (let at = 0; at < 10; at++) desk.append();
-    desk.driver.run(desk.log.close());
+    const fixture = new LogFixture({ segmentBytes: 300, retentionBytes: 300 });
+    for (let at = 0; at < 10; at++) fixture.append();
+    fixture.driver.run(fixture.log.close());
     // Reopen, so that the old segments' indexes aren't in memory.
-    desk.reopen({ cleanStart: true });
-    const { log, nowMs } = desk;
+    fixture.reopen({ cleanStart: true });
+    const { log, nowMs } = fixture;
     let isAside = false;
-    desk.disk.hold(() => {
+    fixture.disk.hold(() => {
       if (!isAside) {
         isAside = true;
-        desk.driver.run(log.applyRetention(nowMs, 10));
+        fixture.driver.run(log.applyRetention(nowMs, 10));
       }
       return false;
     });
-    assert.deepEqual(found(desk, START_MS), [log.logStartOffset, START_MS + log.logStartOffset, 0]);
+    assert.deepEqual(found(fixture, START_MS), [log.logStartOffset, START_MS + log.logStartOffset, 0]);
     assert.ok(log.logStartOffset > 0);
   });
 });
 
 describe("retention", () => {
   it("removes segments by their latest timestamp, rolling the active one first", () => {
-    const desk = new LogDesk({ segmentBytes: 300, retentionMs: 1_000, segmentMs: 1e12 });
-    for (let at = 0; at < 8; at++) desk.append({ timestampMs: START_MS + at * 100 });
-    desk.nowMs = START_MS + 1_000;
-    assert.equal(desk.driver.run(desk.log.applyRetention(desk.nowMs, 8)), 0);
-    desk.nowMs = START_MS + 1_450;
-    const removed = desk.driver.run(desk.log.applyRetention(desk.nowMs, 8));
-    assert.ok(removed > 0 && desk.log.logStartOffset > 0 && desk.log.logStartOffset < 8);
-    desk.nowMs = START_MS + 10_000;
-    desk.driver.run(desk.log.applyRetention(desk.nowMs, 8));
-    assert.equal(desk.log.logStartOffset, 8);
-    assert.equal(desk.log.segmentCount, 1);
-    assert.equal(desk.log.sizeBytes, 0);
-    desk.append();
-    assert.equal(desk.log.logEndOffset, 9);
+    const fixture = new LogFixture({ segmentBytes: 300, retentionMs: 1_000, segmentMs: 1e12 });
+    for (let at = 0; at < 8; at++) fixture.append({ timestampMs: START_MS + at * 100 });
+    fixture.nowMs = START_MS + 1_000;
+    assert.equal(fixture.driver.run(fixture.log.applyRetention(fixture.nowMs, 8)), 0);
+    fixture.nowMs = START_MS + 1_450;
+    const removed = fixture.driver.run(fixture.log.applyRetention(fixture.nowMs, 8));
+    assert.ok(removed > 0 && fixture.log.logStartOffset > 0 && fixture.log.logStartOffset < 8);
+    fixture.nowMs = START_MS + 10_000;
+    fixture.driver.run(fixture.log.applyRetention(fixture.nowMs, 8));
+    assert.equal(fixture.log.logStartOffset, 8);
+    assert.equal(fixture.log.segmentCount, 1);
+    assert.equal(fixture.log.sizeBytes, 0);
+    fixture.append();
+    assert.equal(fixture.log.logEndOffset, 9);
   });
 
   it("keeps data above the high watermark, and everything without the delete policy", () => {
-    const desk = new LogDesk({ segmentBytes: 300, retentionMs: 1 });
-    for (let at = 0; at < 8; at++) desk.append();
-    desk.nowMs += 1e9;
-    const { log } = desk;
-    desk.driver.run(log.applyRetention(desk.nowMs, 5));
+    const fixture = new LogFixture({ segmentBytes: 300, retentionMs: 1 });
+    for (let at = 0; at < 8; at++) fixture.append();
+    fixture.nowMs += 1e9;
+    const { log } = fixture;
+    fixture.driver.run(log.applyRetention(fixture.nowMs, 5));
     assert.ok(log.logStartOffset <= 5 && log.logStartOffset > 0);
     const before = log.logStartOffset;
     log.reconfigure({ ...log.settings, cleanupPolicy: ["compact"] });
-    assert.equal(desk.driver.run(log.applyRetention(desk.nowMs, 8)), 0);
-    desk.driver.run(log.advanceLogStart(before + 1, desk.nowMs));
+    assert.equal(fixture.driver.run(log.applyRetention(fixture.nowMs, 8)), 0);
+    fixture.driver.run(log.advanceLogStart(before + 1, fixture.nowMs));
     assert.equal(log.logStartOffset, before + 1);
   });
 
   it("keeps at least retention.bytes", () => {
-    const desk = new LogDesk({ segmentBytes: 300, retentionBytes: 700 });
-    for (let at = 0; at < 20; at++) desk.append();
-    desk.driver.run(desk.log.applyRetention(desk.nowMs, 20));
-    assert.ok(desk.log.sizeBytes >= 700 && desk.log.sizeBytes < 1_100, `${desk.log.sizeBytes}`);
+    const fixture = new LogFixture({ segmentBytes: 300, retentionBytes: 700 });
+    for (let at = 0; at < 20; at++) fixture.append();
+    fixture.driver.run(fixture.log.applyRetention(fixture.nowMs, 20));
+    assert.ok(fixture.log.sizeBytes >= 700 && fixture.log.sizeBytes < 1_100, `${fixture.log.sizeBytes}`);
   });
 
   it("renames files first and unlinks them after the delay", () => {
-    const desk = new LogDesk({ segmentBytes: 300, retentionBytes: 300, fileDeleteDelayMs: 500 });
-    for (let at = 0; at < 10; at++) desk.append();
-    desk.driver.run(desk.log.applyRetention(desk.nowMs, 10));
-    const aside = desk.names().filter((name) => name.endsWith(".deleted"));
+    const fixture = new LogFixture({ segmentBytes: 300, retentionBytes: 300, fileDeleteDelayMs: 500 });
+    for (let at = 0; at < 10; at++) fixture.append();
+    fixture.driver.run(fixture.log.applyRetention(fixture.nowMs, 10));
+    const aside = fixture.names().filter((name) => name.endsWith(".deleted"));
     assert.ok(aside.length >= 3, aside.join(" "));
-    assert.equal(desk.log.nextUnlinkMs(), desk.nowMs + 500);
-    assert.equal(desk.driver.run(desk.log.unlinkDue(desk.nowMs + 499)), 0);
-    assert.equal(desk.driver.run(desk.log.unlinkDue(desk.nowMs + 500)), aside.length);
-    assert.equal(desk.names().filter((name) => name.endsWith(".deleted")).length, 0);
+    assert.equal(fixture.log.nextUnlinkMs(), fixture.nowMs + 500);
+    assert.equal(fixture.driver.run(fixture.log.unlinkDue(fixture.nowMs + 499)), 0);
+    assert.equal(fixture.driver.run(fixture.log.unlinkDue(fixture.nowMs + 500)), aside.length);
+    assert.equal(fixture.names().filter((name) => name.endsWith(".deleted")).length, 0);
   });
 });

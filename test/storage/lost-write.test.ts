@@ -14,7 +14,7 @@ function without(bytes: Uint8Array, position: number, sectors: readonly number[]
 }
 
 describe("a batch with a wrong checksum", () => {
-  it("counts as unwritten if any of its sectors is missing", () => {
+  it("looks unwritten if any of its sectors is missing", () => {
     const prng = new Prng(1);
     for (let round = 0; round < 2_000; round++) {
       const position = prng.below(4_000);
@@ -34,7 +34,7 @@ describe("a batch with a wrong checksum", () => {
     }
   });
 
-  it("doesn't count as unwritten if a bit has flipped", () => {
+  it("doesn't look unwritten if a bit has flipped", () => {
     const prng = new Prng(2);
     const misjudged = { 7: 0, 0: 0 };
     for (let round = 0; round < 4_000; round++) {
@@ -50,7 +50,7 @@ describe("a batch with a wrong checksum", () => {
     assert.ok(misjudged[0] < 40, `${misjudged[0]} of 2,000`);
   });
 
-  it("counts as unwritten if the file ends early, unless its length field is corrupt", () => {
+  it("looks unwritten if the file ends early, unless its length field is corrupt", () => {
     const { bytes } = batchOf(5, { valueBytes: 500, fill: 7 });
     const short = { bytes: bytes.slice(0, 300), position: 77, baseOffset: 5, isFileEnd: true };
     assert.ok(looksUnwritten(short) && !looksCorrupted(short));
@@ -59,7 +59,7 @@ describe("a batch with a wrong checksum", () => {
     assert.ok(!looksUnwritten(wrong) && looksCorrupted(wrong));
   });
 
-  it("counts as corrupted if it's the last batch and complete", () => {
+  it("looks corrupted if it's the last batch and complete", () => {
     for (const at of [13, 22, 40, 60, 200]) {
       const { bytes } = batchOf(5, { valueBytes: 500, fill: 7 });
       bytes[at]! ^= 2;

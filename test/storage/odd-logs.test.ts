@@ -16,7 +16,7 @@ import {
 } from "../../protocol/src/kafka/record-batch.ts";
 import type { LogSettings } from "../../src/storage/log.ts";
 import { batchesOf, compact } from "../support/compaction-fixtures.ts";
-import { LogDesk } from "../support/log-desk.ts";
+import { LogFixture } from "../support/log-desk.ts";
 import { directory, START_MS } from "../support/log-fixtures.ts";
 
 type Answer = readonly [timestamp: string, offset: string, found: string];
@@ -39,19 +39,19 @@ function bytesOf({ segments }: OddLog): Buffer {
 }
 
 /** Opens a log with Kafka's files. */
-function deskWith(log: OddLog, settings: Partial<LogSettings> = {}): LogDesk {
-  const desk = new LogDesk({ indexIntervalBytes: 100, ...settings });
-  for (const name of desk.names()) desk.files.do("unlink", { path: `${directory}/${name}` });
+function fixtureWith(log: OddLog, settings: Partial<LogSettings> = {}): LogFixture {
+  const fixture = new LogFixture({ indexIntervalBytes: 100, ...settings });
+  for (const name of fixture.names()) fixture.files.do("unlink", { path: `${directory}/${name}` });
   for (const { baseOffset, hex } of log.segments) {
     const name = `${String(baseOffset).padStart(20, "0")}.log`;
-    desk.files.write(`${directory}/${name}`, Buffer.from(hex, "hex"));
+    fixture.files.write(`${directory}/${name}`, Buffer.from(hex, "hex"));
   }
-  const report = desk.reopen({ recoveryPoint: 0, logStartOffset: 0 });
+  const report = fixture.reopen({ recoveryPoint: 0, logStartOffset: 0 });
   assert.deepEqual([report.tornBytes, report.damaged], [0, []]);
-  return desk;
+  return fixture;
 }
 
-function answerOf({ driver, log }: LogDesk, timestamp: string): Answer {
+function answerOf({ driver, log }: LogFixture, timestamp: string): Answer {
   if (timestamp === LATEST) return [timestamp, String(log.logEndOffset), "-1"];
   if (timestamp === EARLIEST) return [timestamp, String(log.logStartOffset), "-1"];
   const search =
@@ -66,7 +66,7 @@ function answerOf({ driver, log }: LogDesk, timestamp: string): Answer {
  * Corrects Kafka's answer. If a header claims a later timestamp than its records have, Kafka finds
  * nothing: it doesn't search later segments, and its max timestamp includes empty batches.
  */
-function fullAnswer({ driver, log }: LogDesk, answer: Answer): Answer {
+function fullAnswer({ driver, log }: LogFixture, answer: Answer): Answer {
   const [asked, offset] = answer;
   if (offset !== "-1") return answer;
   const batches = driver.run(batchesOf(log));
@@ -91,63 +91,63 @@ describe("a log with extreme field values", () => {
 
   it("is served byte for byte after a crash and after a clean shutdown", () => {
     for (const log of logs) {
-      const desk = deskWith(log);
+      const fixture = fixtureWith(log);
       for (const cleanStart of [false, true]) {
-        const served = Buffer.concat(desk.driver.run(batchesOf(desk.log)));
+        const served = Buffer.concat(fixture.driver.run(batchesOf(fixture.log)));
         assert.ok(served.equals(bytesOf(log)));
-        desk.driver.run(desk.log.close());
-        const report = desk.reopen({ cleanStart });
+        fixture.driver.run(fixture.log.close());
+        const report = fixture.reopen({ cleanStart });
         assert.deepEqual([report.tornBytes, report.damaged, report.rebuiltFiles], [0, [], []]);
       }
-      const end = desk.log.logEndOffset;
-      desk.append();
-      assert.equal(desk.log.logEndOffset, end + 1);
+      const end = fixture.log.logEndOffset;
+      fixture.append();
+      assert.equal(fixture.log.logEndOffset, end + 1);
     }
   });
 
   it("gives the same timestamp lookups as Kafka", () => {
     for (const [index, log] of logs.entries()) {
-      const desk = deskWith(log);
-      const expected = log.answers.map((answer) => fullAnswer(desk, answer));
-      const found = log.answers.map(([timestamp]) => answerOf(desk, timestamp));
+      const fixture = fixtureWith(log);
+      const expected = log.answers.map((answer) => fullAnswer(fixture, answer));
+      const found = log.answers.map(([timestamp]) => answerOf(fixture, timestamp));
       assert.deepEqual(found, expected, `log ${index}`);
       // Repeat with the index files.
-      desk.driver.run(desk.log.close());
-      desk.reopen({ cleanStart: true });
-      const again = log.answers.map(([timestamp]) => answerOf(desk, timestamp));
+      fixture.driver.run(fixture.log.close());
+      fixture.reopen({ cleanStart: true });
+      const again = log.answers.map(([timestamp]) => answerOf(fixture, timestamp));
       assert.deepEqual(again, expected, `log ${index}, opened again`);
     }
   });
 
   it("keeps each key's last record and timestamp when compacted", () => {
     for (const log of logs) {
-      const desk = deskWith(log, { cleanupPolicy: ["compact"] });
-      const before = lastOfEachKey(desk);
-      desk.append();
-      desk.nowMs += 30 * 24 * 3_600_000;
-      desk.driver.run(desk.log.rollIfDue(desk.nowMs));
-      desk.driver.run(compact(desk.log, desk.nowMs, { deleteRetentionMs: 1e15 }));
-      assert.deepEqual(lastOfEachKey(desk), before);
+      const fixture = fixtureWith(log, { cleanupPolicy: ["compact"] });
+      const before = lastOfEachKey(fixture);
+      fixture.append();
+      fixture.nowMs += 30 * 24 * 3_600_000;
+      fixture.driver.run(fixture.log.rollIfDue(fixture.nowMs));
+      fixture.driver.run(compact(fixture.log, fixture.nowMs, { deleteRetentionMs: 1e15 }));
+      assert.deepEqual(lastOfEachKey(fixture), before);
     }
   });
 
   it("is retained according to its latest timestamp", () => {
     const nowMs = START_MS + 1e9;
     for (const log of logs.filter(({ segments }) => segments.length === 1)) {
-      const desk = deskWith(log, { retentionMs: 1_000 });
-      const times = desk.driver.run(batchesOf(desk.log)).map((batch) => latestTimestampOf(batch));
-      const end = desk.log.logEndOffset;
-      desk.driver.run(desk.log.applyRetention(nowMs, end));
+      const fixture = fixtureWith(log, { retentionMs: 1_000 });
+      const times = fixture.driver.run(batchesOf(fixture.log)).map((batch) => latestTimestampOf(batch));
+      const end = fixture.log.logEndOffset;
+      fixture.driver.run(fixture.log.applyRetention(nowMs, end));
       const isKept = times.some((time) => time >= nowMs - 1_000);
-      assert.equal(desk.log.logStartOffset, isKept ? 0 : end);
+      assert.equal(fixture.log.logStartOffset, isKept ? 0 : end);
     }
   });
 });
 
 /** Returns the offset, timestamp and value of each key's last record. */
-function lastOfEachKey(desk: LogDesk): Map<string, unknown> {
+function lastOfEachKey(fixture: LogFixture): Map<string, unknown> {
   const latest = new Map<string, unknown>();
-  for (const batch of desk.driver.run(batchesOf(desk.log))) {
+  for (const batch of fixture.driver.run(batchesOf(fixture.log))) {
     for (const { key, value, offset, timestamp } of recordsOf(batch)) {
       if (key === null) continue;
       const name = Buffer.from(key).toString();

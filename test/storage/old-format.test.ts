@@ -4,7 +4,7 @@
 import assert from "node:assert/strict";
 import { describe, it } from "node:test";
 import { crc32 } from "node:zlib";
-import { LogDesk } from "../support/log-desk.ts";
+import { LogFixture } from "../support/log-desk.ts";
 import { directory } from "../support/log-fixtures.ts";
 
 const FIRST = `${directory}/00000000000000000000.log`;
@@ -29,30 +29,30 @@ for (const magic of [0, 1] as const) {
       const old = Buffer.concat([0, 1, 2, 9].map((at) => oldRecord(at, magic, `value ${at}`)));
 
       it("is kept and reported, and continues after its last offset", () => {
-        const desk = new LogDesk();
-        desk.files.write(FIRST, old);
-        const { damaged, tornBytes } = desk.reopen({ cleanStart, recoveryPoint: 0 });
+        const fixture = new LogFixture();
+        fixture.files.write(FIRST, old);
+        const { damaged, tornBytes } = fixture.reopen({ cleanStart, recoveryPoint: 0 });
         assert.equal(tornBytes, 0);
         const [range] = damaged;
         assert.deepEqual([range?.fromOffset, range?.toOffset], [0, 10]);
         assert.match(range!.reason, /before Kafka 0\.11: they are kept but not served/);
-        assert.equal(desk.log.logEndOffset, 10);
-        desk.append();
-        assert.ok(desk.read(10).length > 0);
-        assert.equal(desk.fault(desk.log.read(0, 1e6, 11, true)), "corrupt");
-        assert.ok(Buffer.from(desk.files.read(FIRST)).equals(old), "the file is as it was");
+        assert.equal(fixture.log.logEndOffset, 10);
+        fixture.append();
+        assert.ok(fixture.read(10).length > 0);
+        assert.equal(fixture.fault(fixture.log.read(0, 1e6, 11, true)), "corrupt");
+        assert.ok(Buffer.from(fixture.files.read(FIRST)).equals(old), "the file is as it was");
       });
     });
   }
 }
 
 it("reports an old-format segment to readers when newer segments follow it", () => {
-  const desk = new LogDesk({ segmentBytes: 200 });
-  for (let at = 0; at < 6; at++) desk.append();
-  desk.driver.run(desk.log.close());
-  desk.files.write(FIRST, oldRecord(0, 1, "before"));
-  desk.reopen({ cleanStart: true });
-  const outcome = desk.driver.try(desk.log.read(0, 1e6, 6, true));
+  const fixture = new LogFixture({ segmentBytes: 200 });
+  for (let at = 0; at < 6; at++) fixture.append();
+  fixture.driver.run(fixture.log.close());
+  fixture.files.write(FIRST, oldRecord(0, 1, "before"));
+  fixture.reopen({ cleanStart: true });
+  const outcome = fixture.driver.try(fixture.log.read(0, 1e6, 6, true));
   assert.match(outcome?.ok === false ? outcome.detail : "", /before Kafka 0\.11/);
-  assert.ok(desk.read(5).length > 0);
+  assert.ok(fixture.read(5).length > 0);
 });

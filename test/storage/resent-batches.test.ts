@@ -7,19 +7,19 @@ import { Prng } from "../../src/base/prng.ts";
 import type { BatchInfo, LogSettings } from "../../src/storage/log.ts";
 import { BATCHES_REMEMBERED } from "../../src/storage/producers/producer-states.ts";
 import { compact } from "../support/compaction-fixtures.ts";
-import { LogDesk } from "../support/log-desk.ts";
+import { LogFixture } from "../support/log-desk.ts";
 import { batchOf, directory } from "../support/log-fixtures.ts";
 
 const DAY_MS = 24 * 3_600_000;
 
 /** Three producers that take turns writing, and their latest batches. */
 class Writers {
-  readonly desk: LogDesk;
+  readonly fixture: LogFixture;
   readonly last = new Map<number, BatchInfo[]>();
   private readonly prng: Prng;
 
   constructor(settings: Partial<LogSettings> = {}, seed = 1) {
-    this.desk = new LogDesk(settings);
+    this.fixture = new LogFixture(settings);
     this.prng = new Prng(seed, "writers");
   }
 
@@ -27,7 +27,7 @@ class Writers {
     for (let at = 0; at < batches; at++) {
       const producerId = this.prng.below(3);
       const before = this.last.get(producerId) ?? [];
-      const { log, nowMs, driver } = this.desk;
+      const { log, nowMs, driver } = this.fixture;
       const baseSequence = (before.at(-1)?.lastSequence ?? -1) + 1;
       const records = 1 + this.prng.below(3);
       const draft = { producerId, producerEpoch: 0, baseSequence, records, valueBytes };
@@ -40,7 +40,7 @@ class Writers {
 
   /** Checks that each remembered batch would be detected as a duplicate. */
   check(): void {
-    const { log, nowMs } = this.desk;
+    const { log, nowMs } = this.fixture;
     for (const batches of this.last.values()) {
       for (const info of batches) {
         const again = { ...info, baseOffset: log.logEndOffset };
@@ -52,26 +52,26 @@ class Writers {
   }
 }
 
-function earlierBatchesOf(desk: LogDesk): string {
-  const name = desk.names().findLast((each) => each.endsWith(".producers"));
+function earlierBatchesOf(fixture: LogFixture): string {
+  const name = fixture.names().findLast((each) => each.endsWith(".producers"));
   return `${directory}/${name ?? assert.fail("there is no such file")}`;
 }
 
-type Restart = readonly [how: string, restart: (desk: LogDesk) => void];
+type Restart = readonly [how: string, restart: (fixture: LogFixture) => void];
 const restarts: readonly Restart[] = [
   [
-    "an orderly stop",
-    (desk) => {
-      desk.driver.run(desk.log.close());
-      desk.reopen({ cleanStart: true });
+    "a clean shutdown",
+    (fixture) => {
+      fixture.driver.run(fixture.log.close());
+      fixture.reopen({ cleanStart: true });
     },
   ],
-  ["a kill", (desk) => void desk.reopen()],
+  ["a kill", (fixture) => void fixture.reopen()],
   [
     "a kill some time after a checkpoint",
-    (desk) => {
-      desk.driver.run(desk.log.checkpoint());
-      desk.reopen();
+    (fixture) => {
+      fixture.driver.run(fixture.log.checkpoint());
+      fixture.reopen();
     },
   ],
 ];
@@ -89,7 +89,7 @@ for (const [how, restart] of restarts) {
       const writers = new Writers(settings);
       for (const batches of [40, 1, 0, 7, 25]) {
         writers.write(batches, valueBytes);
-        restart(writers.desk);
+        restart(writers.fixture);
         writers.check();
       }
       writers.write(10, valueBytes);
@@ -99,32 +99,32 @@ for (const [how, restart] of restarts) {
 
 it("skips the .producers file for a small log, and still detects duplicates once it grows", () => {
   const writers = new Writers({ segmentBytes: 1e8 });
-  const { desk } = writers;
+  const { fixture } = writers;
   writers.write(40);
-  desk.driver.run(desk.log.close());
-  assert.ok(desk.names().every((each) => !each.endsWith(".producers")));
-  desk.reopen({ cleanStart: true });
+  fixture.driver.run(fixture.log.close());
+  assert.ok(fixture.names().every((each) => !each.endsWith(".producers")));
+  fixture.reopen({ cleanStart: true });
   writers.write(1);
-  desk.driver.run(desk.log.checkpoint());
+  fixture.driver.run(fixture.log.checkpoint());
   // Append other data, so that startup rescans almost none of the three producers' batches.
-  for (let at = 0; at < 20; at++) desk.append({ valueBytes: 60_000 });
+  for (let at = 0; at < 20; at++) fixture.append({ valueBytes: 60_000 });
   for (const _ of ["a checkpoint", "and the next"]) {
-    desk.driver.run(desk.log.checkpoint());
-    desk.reopen();
+    fixture.driver.run(fixture.log.checkpoint());
+    fixture.reopen();
     writers.check();
-    desk.append({ valueBytes: 60_000 });
+    fixture.append({ valueBytes: 60_000 });
   }
 });
 
 it("detects duplicates when a segment rolls right after a checkpoint", () => {
   const writers = new Writers();
-  const { desk } = writers;
+  const { fixture } = writers;
   writers.write(40);
-  desk.driver.run(desk.log.checkpoint());
-  desk.driver.run(desk.log.rollIfDue(desk.nowMs + 30 * DAY_MS));
-  assert.equal(desk.log.segmentCount, 2);
-  desk.driver.run(desk.log.close());
-  desk.reopen({ cleanStart: true });
+  fixture.driver.run(fixture.log.checkpoint());
+  fixture.driver.run(fixture.log.rollIfDue(fixture.nowMs + 30 * DAY_MS));
+  assert.equal(fixture.log.segmentCount, 2);
+  fixture.driver.run(fixture.log.close());
+  fixture.reopen({ cleanStart: true });
   writers.check();
 });
 
@@ -132,41 +132,41 @@ describe("after a clean shutdown", () => {
   const stopped = (valueBytes = 20, seed = 1): Writers => {
     const writers = new Writers({ segmentBytes: 1e8 }, seed);
     writers.write(40, valueBytes);
-    writers.desk.driver.run(writers.desk.log.close());
+    writers.fixture.driver.run(writers.fixture.log.close());
     return writers;
   };
 
   it("detects duplicates whose segments were deleted", () => {
     const writers = new Writers({ segmentBytes: 400 });
     writers.write(40);
-    const { desk } = writers;
-    desk.driver.run(desk.log.advanceLogStart(desk.log.logEndOffset, desk.nowMs));
-    desk.driver.run(desk.log.close());
-    desk.reopen({ cleanStart: true });
+    const { fixture } = writers;
+    fixture.driver.run(fixture.log.advanceLogStart(fixture.log.logEndOffset, fixture.nowMs));
+    fixture.driver.run(fixture.log.close());
+    fixture.reopen({ cleanStart: true });
     writers.check();
   });
 
   it("detects duplicates that compaction has mostly removed", () => {
     const writers = new Writers({ segmentBytes: 400, cleanupPolicy: ["compact"] });
     writers.write(40);
-    const { desk } = writers;
-    desk.driver.run(desk.log.rollIfDue(desk.nowMs + 30 * DAY_MS));
-    desk.driver.run(compact(desk.log, desk.nowMs));
-    desk.driver.run(desk.log.close());
-    desk.reopen({ cleanStart: true });
+    const { fixture } = writers;
+    fixture.driver.run(fixture.log.rollIfDue(fixture.nowMs + 30 * DAY_MS));
+    fixture.driver.run(compact(fixture.log, fixture.nowMs));
+    fixture.driver.run(fixture.log.close());
+    fixture.reopen({ cleanStart: true });
     writers.check();
   });
 
   it("ignores a .producers file that belongs to another snapshot", () => {
     const ours = stopped(30_000);
-    const { desk } = ours;
-    const foreign = stopped(30_000, 2).desk;
-    desk.files.write(earlierBatchesOf(desk), foreign.files.read(earlierBatchesOf(foreign)));
-    desk.reopen({ cleanStart: true });
+    const { fixture } = ours;
+    const foreign = stopped(30_000, 2).fixture;
+    fixture.files.write(earlierBatchesOf(fixture), foreign.files.read(earlierBatchesOf(foreign)));
+    fixture.reopen({ cleanStart: true });
     for (const batches of ours.last.values()) {
-      const { kind } = desk.log.producers.check(batches.at(-1)!, desk.nowMs);
+      const { kind } = fixture.log.producers.check(batches.at(-1)!, fixture.nowMs);
       assert.equal(kind, "duplicate", "the last one is in Kafka's snapshot");
-      const known = desk.log.producers.check(batches[0]!, desk.nowMs);
+      const known = fixture.log.producers.check(batches[0]!, fixture.nowMs);
       assert.equal(known.kind, "error");
     }
   });
@@ -177,27 +177,27 @@ describe("after a clean shutdown", () => {
       (bytes: Uint8Array) => bytes.fill(0xff, 30, 31),
       () => new Uint8Array(0),
     ]) {
-      const { desk } = stopped(30_000);
-      const path = earlierBatchesOf(desk);
-      desk.files.write(path, spoil(desk.files.read(path)));
-      assert.deepEqual(desk.reopen({ cleanStart: true }).damaged, []);
+      const { fixture } = stopped(30_000);
+      const path = earlierBatchesOf(fixture);
+      fixture.files.write(path, spoil(fixture.files.read(path)));
+      assert.deepEqual(fixture.reopen({ cleanStart: true }).damaged, []);
     }
-    const { desk } = stopped(30_000);
-    assert.ok(earlierBatchesOf(desk));
-    for (const name of desk.names().filter((each) => each.endsWith(".snapshot"))) {
-      desk.files.do("unlink", { path: `${directory}/${name}` });
+    const { fixture } = stopped(30_000);
+    assert.ok(earlierBatchesOf(fixture));
+    for (const name of fixture.names().filter((each) => each.endsWith(".snapshot"))) {
+      fixture.files.do("unlink", { path: `${directory}/${name}` });
     }
-    desk.reopen({ cleanStart: true });
-    assert.ok(desk.names().every((each) => !each.endsWith(".producers")));
+    fixture.reopen({ cleanStart: true });
+    assert.ok(fixture.names().every((each) => !each.endsWith(".producers")));
   });
 
   it("detects duplicates in the rescanned range without a .producers file, as after Kafka", () => {
     const writers = stopped();
-    const { desk } = writers;
-    for (const name of desk.names().filter((each) => each.endsWith(".producers"))) {
-      desk.files.do("unlink", { path: `${directory}/${name}` });
+    const { fixture } = writers;
+    for (const name of fixture.names().filter((each) => each.endsWith(".producers"))) {
+      fixture.files.do("unlink", { path: `${directory}/${name}` });
     }
-    desk.reopen({ cleanStart: true });
+    fixture.reopen({ cleanStart: true });
     writers.check();
   });
 });

@@ -10,7 +10,7 @@ import { Log } from "../../src/storage/log.ts";
 import { realDisk } from "../../src/storage/real-disk/disk.ts";
 import { Segment } from "../../src/storage/log/segment.ts";
 import { ReadCrowd, SharedReads } from "../../src/storage/log/read-cache.ts";
-import { LogDesk } from "../support/log-desk.ts";
+import { LogFixture } from "../support/log-desk.ts";
 import { batchOf, optionsOf } from "../support/log-fixtures.ts";
 import { driverOver } from "../support/run-routine.ts";
 import { scratchDirectory } from "../support/scratch.ts";
@@ -22,14 +22,14 @@ function readsOf(asked: readonly string[]): number {
 }
 
 /** Runs rounds of one append and a read by each reader. Returns the last round's disk reads. */
-function follow(desk: LogDesk, readers: number, rounds: number): number {
+function follow(fixture: LogFixture, readers: number, rounds: number): number {
   let reads = 0;
   for (let round = 0; round < rounds; round++) {
-    const offset = desk.log.logEndOffset;
-    desk.append({ fill: 1 + (round % 250) });
-    const asked = desk.count(() => {
+    const offset = fixture.log.logEndOffset;
+    fixture.append({ fill: 1 + (round % 250) });
+    const asked = fixture.count(() => {
       for (let n = 0; n < readers; n++) {
-        assert.deepEqual(desk.read(offset), batchOf(offset, { fill: 1 + (round % 250) }).bytes);
+        assert.deepEqual(fixture.read(offset), batchOf(offset, { fill: 1 + (round % 250) }).bytes);
       }
     });
     reads = readsOf(asked);
@@ -39,39 +39,39 @@ function follow(desk: LogDesk, readers: number, rounds: number): number {
 
 describe("readers at the same position", () => {
   it("share one disk read if there are many, but not if there are two", () => {
-    assert.equal(follow(new LogDesk(), READERS, 10), 1);
-    assert.equal(follow(new LogDesk(), 2, 30), 2);
-    assert.equal(follow(new LogDesk(), 1, 30), 1);
+    assert.equal(follow(new LogFixture(), READERS, 10), 1);
+    assert.equal(follow(new LogFixture(), 2, 30), 2);
+    assert.equal(follow(new LogFixture(), 1, 30), 1);
   });
 
   it("get buffers marked as shared, unlike a single reader", () => {
-    const desk = new LogDesk();
-    follow(desk, READERS, 10);
-    const offset = desk.log.logEndOffset - 1;
-    assert.equal(desk.log.isShared(desk.read(offset)), true);
-    const alone = new LogDesk();
+    const fixture = new LogFixture();
+    follow(fixture, READERS, 10);
+    const offset = fixture.log.logEndOffset - 1;
+    assert.equal(fixture.log.isShared(fixture.read(offset)), true);
+    const alone = new LogFixture();
     follow(alone, 1, 10);
     assert.equal(alone.log.isShared(alone.read(0)), false);
   });
 
   it("see new data after a truncation", () => {
-    const desk = new LogDesk();
-    follow(desk, READERS, 10);
-    const cut = desk.log.logEndOffset - 1;
-    desk.driver.run(desk.log.truncateTo(cut, desk.nowMs));
-    desk.append({ fill: 77 });
+    const fixture = new LogFixture();
+    follow(fixture, READERS, 10);
+    const cut = fixture.log.logEndOffset - 1;
+    fixture.driver.run(fixture.log.truncateTo(cut, fixture.nowMs));
+    fixture.append({ fill: 77 });
     // Reading the previous batch leaves a position hint for this one.
-    desk.read(cut - 1, 1);
-    assert.deepEqual(desk.read(cut), batchOf(cut, { fill: 77 }).bytes);
+    fixture.read(cut - 1, 1);
+    assert.deepEqual(fixture.read(cut), batchOf(cut, { fill: 77 }).bytes);
   });
 
   it("see new data after the whole log is rewritten", () => {
-    const desk = new LogDesk();
-    follow(desk, READERS, 10);
-    desk.driver.run(desk.log.truncateTo(0, desk.nowMs));
-    for (let n = 0; n < READERS; n++) desk.append({ fill: 77 });
+    const fixture = new LogFixture();
+    follow(fixture, READERS, 10);
+    fixture.driver.run(fixture.log.truncateTo(0, fixture.nowMs));
+    for (let n = 0; n < READERS; n++) fixture.append({ fill: 77 });
     for (let at = 0; at < READERS; at++) {
-      assert.deepEqual(desk.read(at, 1), batchOf(at, { fill: 77 }).bytes);
+      assert.deepEqual(fixture.read(at, 1), batchOf(at, { fill: 77 }).bytes);
     }
   });
 });

@@ -357,8 +357,7 @@ function wrongRange(text: string): PatternError {
   return new PatternError(`invalid character class range: \`${text}\``);
 }
 
-// A position in a pattern's text, in code points.
-
+/** A position in a pattern's text, in code points. */
 class Cursor {
   readonly #characters: readonly string[];
   at = 0;

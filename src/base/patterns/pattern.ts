@@ -174,7 +174,7 @@ class Assembler {
       const loop = this.add({ op: Op.SPLIT, next, other: next });
       const body = this.emit(item, loop);
       const split = this.instructions[loop]!;
-      assert(split.op === Op.SPLIT, "the loop was put there as a split");
+      assert(split.op === Op.SPLIT, "a loop must start with a split");
       split.other = body;
       start = loop;
     } else {

@@ -302,6 +302,8 @@ export function dialBulk(
   ports.sockets.connect(address, dialed, CONNECT_WITHIN_MS, bulkTls);
 }
 
+// ------------------------------------------------------------ handshake
+//
 // The handshake of the bulk lane. Its streams arrive on the client port, so they start with bytes
 // that no Kafka client can send: a frame length of over 1 GB, followed by an API key that doesn't
 // exist.
@@ -358,19 +360,19 @@ function bulkRefusal(why: string): Uint8Array {
 function readBulkHello(bytes: Uint8Array, self: BulkSelf): PeerHello | string {
   const decoded = decodePeerMessage(bytes);
   const received: unknown = decoded.ok ? decoded.value : undefined;
-  if (typeof received !== "object" || received === null) return "it does not say who it is";
+  if (typeof received !== "object" || received === null) return "it sent an invalid hello";
   const fields = received as Readonly<Record<string, unknown>>;
   const { clusterId, nodeId, directoryId = null, workerIndex, incarnationId, to } = fields;
   const { refused, wants } = fields;
   if (typeof refused === "string") return refused;
   if (typeof clusterId !== "string" || !isCount(nodeId) || !isCount(workerIndex)) {
-    return "it does not say who it is";
+    return "it sent an invalid hello";
   }
-  if (directoryId !== null && typeof directoryId !== "string") return "it does not say who it is";
+  if (directoryId !== null && typeof directoryId !== "string") return "it sent an invalid hello";
   const { hello: own, runOf } = self;
   if (clusterId !== own.clusterId) return `this node belongs to cluster ${own.clusterId}`;
   if (nodeId === own.nodeId) return `the address leads back to node ${nodeId} itself`;
-  if (to === undefined || to !== runOf(own.nodeId)) return "another run of this node is meant";
+  if (to === undefined || to !== runOf(own.nodeId)) return "it expects a different incarnation of this node";
   if (incarnationId === undefined || incarnationId !== runOf(nodeId)) {
     return `this run of node ${nodeId} is not registered`;
   }

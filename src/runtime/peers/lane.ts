@@ -155,7 +155,7 @@ export class PeerLane {
     for (const open of [...this.#open.values()]) {
       if (mayStay(open.hello)) continue;
       open.stream.close();
-      this.#closed(open, failure("refused", "this run of the node is over"));
+      this.#closed(open, failure("refused", "this incarnation of the node is no longer registered"));
     }
     this.#dialer.tryNow();
   }
@@ -238,7 +238,7 @@ export class PeerLane {
       if (subscriber !== undefined) this.#notify(casts[this.#lane].message, args, subscriber);
       return;
     }
-    const detail = decoded.ok ? "the message names no channel" : decoded.detail;
+    const detail = decoded.ok ? "the message has no channel" : decoded.detail;
     this.#worker.ports.log.write("error", "invalid message from node", {
       peer: nodeId,
       detail,

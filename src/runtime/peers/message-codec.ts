@@ -78,7 +78,7 @@ function findProblem(head: Uint8Array): string | undefined {
     if (shape.values > 0) open.push(shape.values);
     if (open.length > DEPTH_MAX) return `it is nested more than ${DEPTH_MAX} deep`;
   }
-  return at === head.length ? undefined : "something follows its value";
+  return at === head.length ? undefined : "its head has trailing bytes";
 }
 
 type Shape = {

@@ -137,5 +137,5 @@ export class PortJobs implements Jobs {
 /** Refuses every job. Used when there's no job module. */
 export const noJobs: Jobs = {
   run: (job, done) =>
-    void setImmediate(() => done(failure("refused", `no job module, hence no job ${job.name}`))),
+    void setImmediate(() => done(failure("refused", `no job module is configured, so it can't run the job ${job.name}`))),
 };

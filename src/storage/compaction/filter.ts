@@ -218,12 +218,13 @@ function isLastOfProducer(
   return last.offset === lastOffsetOf(batches, at);
 }
 
-// `CompactionTransactions` tracks transactions during a pass over the log (Kafka's
-// `CleanedTransactionMetadata`). A marker must stay while any of its transaction's records remain,
-// even many segments earlier (KAFKA-8351).
-
 type Aborted = { readonly entry: AbortedTransaction; hasBatches: boolean };
 
+/**
+ * Tracks transactions during a pass over the log (Kafka's
+ * `CleanedTransactionMetadata`). A marker must stay while any of its transaction's records remain,
+ * even many segments earlier (KAFKA-8351).
+ */
 export class CompactionTransactions {
   /** Sorted by first offset. */
   readonly #aborted: readonly AbortedTransaction[];

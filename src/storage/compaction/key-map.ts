@@ -109,11 +109,12 @@ export class KeyMap {
   }
 }
 
-// `SupersededOffsets` has two bits per mapped offset: whether a later record has the same key, and
-// whether the record is a tombstone. With them, the second pass needs neither digests nor the map.
-
 const BITMAPS = 2;
 
+/**
+ * Two bits per mapped offset: whether a later record has the same key, and
+ * whether the record is a tombstone. With them, the second pass needs neither digests nor the map.
+ */
 export class SupersededOffsets {
   private readonly from: number;
   private readonly superseded: Uint8Array;

@@ -45,7 +45,7 @@ export function* swapSegments(
 
 function raiseAsBroken({ fault, detail }: Fault): never {
   throw new FaultRaised(
-    failure("EIO", `replacing segments by compacted ones failed half-way: ${fault} ${detail}`),
+    failure("EIO", `swapping in a compacted segment failed partway: ${fault} ${detail}`),
   );
 }
 

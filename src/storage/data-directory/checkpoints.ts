@@ -36,6 +36,8 @@ export function decodeCheckpoint<T>(
   return success(entries);
 }
 
+// ------------------------------------------------------------ offset checkpoints
+//
 // A data directory has four checkpoints with one offset per partition (Kafka's
 // `OffsetCheckpointFile`). They're only hints, which readers must check against the logs.
 

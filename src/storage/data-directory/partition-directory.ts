@@ -34,6 +34,8 @@ export function* readTopicId(directory: string): Routine<string | undefined> {
   return decoded.ok ? decoded.value.topicId : undefined;
 }
 
+// ------------------------------------------------------------ partition.metadata
+//
 // Kafka's `PartitionMetadataFile` (KIP-516). A deleted topic's name can be reused, but not its ID.
 
 export const PARTITION_METADATA_FILE = "partition.metadata";

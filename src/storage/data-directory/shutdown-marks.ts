@@ -58,6 +58,8 @@ export function* readCleanShutdown(path: string): Routine<CleanShutdown | null> 
   return decoded.ok ? decoded.value : null;
 }
 
+// ------------------------------------------------------------ boot mark
+//
 // `gofka-boot` records the OS boot ID under which a data directory has been written since the node
 // last reported the directory's state to the cluster. If a killed node finds the same boot ID, none
 // of its writes were lost. After a power failure, the ID differs.

@@ -167,7 +167,7 @@ class Attempt {
       if (verdict === "in use") return before;
       if (verdict === "unknown") {
         this.#events.waits?.(
-          `${this.#directory} was in use by ${nameOf(before)}: waiting some seconds to see whether it still is`,
+          `${this.#directory} was in use by ${nameOf(before)}: waiting a few seconds to see whether it still is`,
         );
         if (!(await isAbandoned(this.#ownerFile))) {
           const now = readOwner(this.#ownerFile);
@@ -212,7 +212,7 @@ class Attempt {
   #leaseOf(owner: Owner): Lease {
     return new Lease(this.#directory, this.#ownerFile, owner, (to) =>
       this.#events.lost?.(
-        `${nameOf(to)} has taken over the data directory ${this.#directory} while this node was halted: ` +
+        `${nameOf(to)} has taken over the data directory ${this.#directory} while this node was paused: ` +
           `this node has stopped writing to it`,
       ),
     );

@@ -109,6 +109,8 @@ export class LeaderEpochCache {
   }
 }
 
+// ------------------------------------------------------------ leader-epoch-checkpoint
+//
 // A partition's checkpoint (Kafka's `LeaderEpochCheckpointFile`): one line per epoch, with its
 // start offset.
 

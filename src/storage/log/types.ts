@@ -30,7 +30,7 @@ export type LogOptions = {
   /** Stored in `partition.metadata`, unless null. */
   readonly topicId: string | null;
   readonly settings: LogSettings;
-  /** Wall-clock time. Producers restored from disk count as idle from this time on. */
+  /** Wall-clock time. Producers restored from disk are considered idle from this time on. */
   readonly nowMs: number;
   /** Index cache shared by all logs on a worker. */
   readonly indexCache?: IndexCache;

@@ -242,7 +242,7 @@ export class ProducerStates {
     if (decoded.value.some((entry) => entry.lastOffset >= offset)) {
       return failure(
         "corrupt",
-        `the producer snapshot has offsets from ${offset} on, which came after it`,
+        `the producer snapshot for offset ${offset} contains later offsets`,
       );
     }
     this.clear(offset);
@@ -364,10 +364,10 @@ function lastBatchOf(entry: ProducerSnapshotEntry): RememberedBatch {
   };
 }
 
+// ------------------------------------------------------------ validation
+//
 // Validates a batch or a transaction marker against its producer's state (Kafka's
 // `ProducerAppendInfo`; KIP-98, KIP-360, KIP-890).
-//
-// Hot: once per idempotent batch.
 
 const NO_SEQUENCE = -1;
 const NO_EPOCH = -1;

@@ -125,6 +125,8 @@ function isSensible(entry: ProducerSnapshotEntry): boolean {
   );
 }
 
+// ------------------------------------------------------------ earlier batches
+//
 // `<offset>.producers` is Gofka's companion to the snapshot. A snapshot holds only each producer's
 // last batch, but a client may resend five (docs/adr/0017), so this file holds the earlier ones.
 // Kafka and older Gofka versions leave it alone, so it names its snapshot's CRC and is ignored next

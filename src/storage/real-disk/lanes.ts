@@ -9,7 +9,7 @@ import { SpaceGuard } from "./space.ts";
 
 /** On a healthy disk, a sync takes a few milliseconds and a write a few microseconds. */
 const SLOW_MS = 50;
-/** How long a disk counts as slow after its last slow operation. */
+/** How long a disk is treated as slow after its last slow operation. */
 const SLOW_FOR_MS = 5_000;
 /** Defaults for an unlimited thread count. */
 const WAITS_MAX = 4;
@@ -128,13 +128,13 @@ export class DiskLanes {
   }
 }
 
-// `PoolShare` limits one worker's operations in the thread pool, which all workers share. A hung
-// disk blocks one thread per operation, so unlimited data syncs would leave no thread for the
-// metadata log.
-
 /** Must call `ended` when its thread is free again. */
 type PoolWork = (ended: () => void) => void;
 
+/**
+ * Limits one worker's operations in the thread pool, which all workers share. A hung disk blocks
+ * one thread per operation, so unlimited data syncs would leave no thread for the metadata log.
+ */
 class PoolShare {
   #free: number;
   #inFlight = 0;

@@ -3,7 +3,7 @@
 //
 // - Torn: it's at or after the recovery point, and either nothing valid follows or it looks like a
 //   write that never reached the disk. It was never acknowledged as durable, so the log is
-//   truncated there. With replicas, anything invalid at or after the recovery point counts as torn.
+//   truncated there. With replicas, anything invalid at or after the recovery point is torn.
 // - Damaged: it's below the recovery point, or valid batches follow, or it's the last batch and
 //   only a few bytes are wrong. The bytes are kept but never served, and the log continues after
 //   them.
@@ -247,7 +247,7 @@ export class Recovery {
       path: segment.path(LOG_SUFFIX),
       fromPosition: position,
       toPosition: next?.position ?? segment.sizeBytes,
-      reason: isOld ? OLD_FORMAT_REASON : "a record batch is damaged or cut short",
+      reason: isOld ? OLD_FORMAT_REASON : "a record batch is damaged or incomplete",
     };
     this.damaged.push(range);
     this.nextOffset = toOffset;

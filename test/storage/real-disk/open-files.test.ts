@@ -10,7 +10,7 @@ import { OpenFiles } from "../../../src/storage/real-disk/open-files.ts";
 import { scratchDirectory } from "../../support/scratch.ts";
 
 /** A cache of at most three open files. */
-class Desk {
+class Fixture {
   readonly files: OpenFiles;
   private readonly directory: string;
 
@@ -34,31 +34,31 @@ class Desk {
 
 describe("open files", () => {
   it("are evicted if they weren't used since the last eviction", (t) => {
-    const desk = new Desk(t);
-    const [one, two, three] = ["one", "two", "three"].map((name) => desk.create(name));
-    desk.create("four");
-    assert.equal(desk.use("two"), two);
-    desk.create("five");
-    assert.equal(desk.use("two"), two, "it was used");
-    assert.notEqual(desk.use("three"), three);
-    assert.notEqual(desk.use("one"), one);
+    const fixture = new Fixture(t);
+    const [one, two, three] = ["one", "two", "three"].map((name) => fixture.create(name));
+    fixture.create("four");
+    assert.equal(fixture.use("two"), two);
+    fixture.create("five");
+    assert.equal(fixture.use("two"), two, "it was used");
+    assert.notEqual(fixture.use("three"), three);
+    assert.notEqual(fixture.use("one"), one);
   });
 
   it("stay open while they have unsynced writes, if another file can be evicted", (t) => {
-    const desk = new Desk(t);
-    const [one, two] = ["one", "two", "three"].map((name) => desk.create(name));
+    const fixture = new Fixture(t);
+    const [one, two] = ["one", "two", "three"].map((name) => fixture.create(name));
     one!.isDirty = true;
-    desk.create("four");
-    assert.equal(desk.use("one"), one);
-    assert.notEqual(desk.use("two"), two);
+    fixture.create("four");
+    assert.equal(fixture.use("one"), one);
+    assert.notEqual(fixture.use("two"), two);
   });
 
   it("are evicted anyway if all have unsynced writes", (t) => {
-    const desk = new Desk(t);
-    const [one, two, three] = ["one", "two", "three"].map((name) => desk.create(name));
+    const fixture = new Fixture(t);
+    const [one, two, three] = ["one", "two", "three"].map((name) => fixture.create(name));
     for (const file of [one, two, three]) file!.isDirty = true;
-    desk.create("four");
-    assert.deepEqual([desk.use("two"), desk.use("three")], [two, three]);
-    assert.notEqual(desk.use("one"), one);
+    fixture.create("four");
+    assert.deepEqual([fixture.use("two"), fixture.use("three")], [two, three]);
+    assert.notEqual(fixture.use("one"), one);
   });
 });

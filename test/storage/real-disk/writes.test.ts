@@ -13,7 +13,7 @@ import { PathOrder } from "../../../src/runtime/path-order.ts";
 import { INLINE_BYTES_MAX, WriteRate, Writes } from "../../../src/storage/real-disk/writes.ts";
 import { scratchDirectory } from "../../support/scratch.ts";
 
-class Desk {
+class Fixture {
   nowMs = 0;
   readonly latency = new LatencyMonitor(() => this.nowMs);
   readonly path: string;
@@ -33,52 +33,52 @@ class Desk {
     );
   }
 
-  async write(length: number): Promise<"on the spot" | "later"> {
+  async write(length: number): Promise<"inline" | "later"> {
     const { promise, resolve } = Promise.withResolvers<Outcome<unknown>>();
     const args = { path: this.path, position: 0, chunks: [new Uint8Array(length).fill(7)] };
     const outcome = this.writes.write(args, resolve);
     assert.deepEqual(outcome ?? (await promise), success({ bytesWritten: length }));
-    return outcome === undefined ? "later" : "on the spot";
+    return outcome === undefined ? "later" : "inline";
   }
 }
 
 describe("writes", () => {
   it("go to the thread pool on a cluster node while they're infrequent", async (t) => {
-    const desk = new Desk(t, true);
-    for (let count = 0; count < 200; count++) assert.equal(await desk.write(1), "later");
-    assert.equal(await desk.write(1), "on the spot");
-    desk.nowMs += 100;
-    assert.equal(await desk.write(1), "on the spot");
-    desk.nowMs += 100;
-    assert.equal(await desk.write(1), "later");
+    const fixture = new Fixture(t, true);
+    for (let count = 0; count < 200; count++) assert.equal(await fixture.write(1), "later");
+    assert.equal(await fixture.write(1), "inline");
+    fixture.nowMs += 100;
+    assert.equal(await fixture.write(1), "inline");
+    fixture.nowMs += 100;
+    assert.equal(await fixture.write(1), "later");
   });
 
   it("go to the thread pool above the size limit", async (t) => {
-    const desk = new Desk(t);
-    assert.equal(await desk.write(INLINE_BYTES_MAX), "on the spot");
-    assert.equal(await desk.write(INLINE_BYTES_MAX + 1), "later");
-    assert.deepEqual(readFileSync(desk.path), Buffer.alloc(INLINE_BYTES_MAX + 1, 7));
+    const fixture = new Fixture(t);
+    assert.equal(await fixture.write(INLINE_BYTES_MAX), "inline");
+    assert.equal(await fixture.write(INLINE_BYTES_MAX + 1), "later");
+    assert.deepEqual(readFileSync(fixture.path), Buffer.alloc(INLINE_BYTES_MAX + 1, 7));
   });
 
   it("go to the thread pool during a slow operation, and for a few seconds after", async (t) => {
-    const desk = new Desk(t);
-    const ended = desk.latency.begin();
-    desk.nowMs += 50;
-    assert.equal(await desk.write(10), "on the spot");
-    desk.nowMs += 1;
-    assert.equal(await desk.write(10), "later");
+    const fixture = new Fixture(t);
+    const ended = fixture.latency.begin();
+    fixture.nowMs += 50;
+    assert.equal(await fixture.write(10), "inline");
+    fixture.nowMs += 1;
+    assert.equal(await fixture.write(10), "later");
     ended();
-    desk.nowMs += 4_999;
-    assert.equal(await desk.write(10), "later");
-    desk.nowMs += 1;
-    assert.equal(await desk.write(10), "on the spot");
+    fixture.nowMs += 4_999;
+    assert.equal(await fixture.write(10), "later");
+    fixture.nowMs += 1;
+    assert.equal(await fixture.write(10), "inline");
   });
 
   it("go to the thread pool after a slow inline write", async (t) => {
-    const desk = new Desk(t);
-    desk.latency.timed(() => (desk.nowMs += 51));
-    assert.equal(await desk.write(10), "later");
-    desk.nowMs += 5_000;
-    assert.equal(await desk.write(10), "on the spot");
+    const fixture = new Fixture(t);
+    fixture.latency.timed(() => (fixture.nowMs += 51));
+    assert.equal(await fixture.write(10), "later");
+    fixture.nowMs += 5_000;
+    assert.equal(await fixture.write(10), "inline");
   });
 });
