@@ -101,25 +101,28 @@ export function diskContract(name: string, make: () => DiskUnderTest): void {
       assert.equal(none.bytesWritten, 0);
     });
 
-    check("reads into a separate buffer, which is shorter at the end of the file", async (hands) => {
-      const path = `${hands.root}/file`;
-      await hands.put(path, "0123456789");
-      for (const [position, length, expected] of [
-        [0, 4, "0123"],
-        [7, 100, "789"],
-        [10, 5, ""],
-        [50, 5, ""],
-        [3, 0, ""],
-      ] as const) {
-        const bytes = await hands.do("read", { path, position, length });
-        assert.equal(textOf(bytes), expected);
-        assert.equal(bytes.byteOffset, 0);
-        assert.equal(bytes.buffer.byteLength, bytes.length, "a larger buffer than the bytes");
-      }
-      const first = await hands.do("read", { path, position: 0, length: 10 });
-      first.fill(0);
-      assert.equal(await hands.text(path), "0123456789");
-    });
+    check(
+      "reads into a separate buffer, which is shorter at the end of the file",
+      async (hands) => {
+        const path = `${hands.root}/file`;
+        await hands.put(path, "0123456789");
+        for (const [position, length, expected] of [
+          [0, 4, "0123"],
+          [7, 100, "789"],
+          [10, 5, ""],
+          [50, 5, ""],
+          [3, 0, ""],
+        ] as const) {
+          const bytes = await hands.do("read", { path, position, length });
+          assert.equal(textOf(bytes), expected);
+          assert.equal(bytes.byteOffset, 0);
+          assert.equal(bytes.buffer.byteLength, bytes.length, "a larger buffer than the bytes");
+        }
+        const first = await hands.do("read", { path, position: 0, length: 10 });
+        first.fill(0);
+        assert.equal(await hands.text(path), "0123456789");
+      },
+    );
 
     check("doesn't keep a reference to written chunks", async (hands) => {
       const path = `${hands.root}/file`;
@@ -274,61 +277,55 @@ export function diskContract(name: string, make: () => DiskUnderTest): void {
       await progress.until(() => answered === paths.length * 2);
     });
 
-    check(
-      "keeps a path's operations in order during a sync",
-      async (hands, { disk, progress }) => {
-        const path = `${hands.root}/file`;
-        const moved = `${hands.root}/moved`;
-        await hands.put(path, "before");
-        const outcomes: Outcome<unknown>[] = [];
-        const submit = (request: DiskRequest): void => {
-          const atOnce = disk.submit(request, (outcome) => outcomes.push(outcome));
-          if (atOnce !== undefined) outcomes.push(atOnce);
-        };
-        submit({ operation: "datasync", args: { path } });
-        submit({ operation: "write", args: { path, position: 6, chunks: [bytesOf(" after")] } });
-        submit({ operation: "datasync", args: { path } });
-        submit({ operation: "truncate", args: { path, size: 8 } });
-        submit({ operation: "rename", args: { from: path, to: moved } });
-        submit({ operation: "datasync", args: { path: moved } });
-        submit({ operation: "unlink", args: { path: moved } });
-        submit({ operation: "create", args: { path: moved } });
-        submit({ operation: "datasync", args: { path: moved } });
-        await progress.until(() => outcomes.length === 9);
-        assert.deepEqual(outcomes.map(faultOf), Array<string>(9).fill("none"));
-        assert.equal(await hands.do("size", { path: moved }), 0);
-        assert.equal(faultOf(await hands.try("size", { path })), "ENOENT");
-      },
-    );
+    check("keeps a path's operations in order during a sync", async (hands, { disk, progress }) => {
+      const path = `${hands.root}/file`;
+      const moved = `${hands.root}/moved`;
+      await hands.put(path, "before");
+      const outcomes: Outcome<unknown>[] = [];
+      const submit = (request: DiskRequest): void => {
+        const atOnce = disk.submit(request, (outcome) => outcomes.push(outcome));
+        if (atOnce !== undefined) outcomes.push(atOnce);
+      };
+      submit({ operation: "datasync", args: { path } });
+      submit({ operation: "write", args: { path, position: 6, chunks: [bytesOf(" after")] } });
+      submit({ operation: "datasync", args: { path } });
+      submit({ operation: "truncate", args: { path, size: 8 } });
+      submit({ operation: "rename", args: { from: path, to: moved } });
+      submit({ operation: "datasync", args: { path: moved } });
+      submit({ operation: "unlink", args: { path: moved } });
+      submit({ operation: "create", args: { path: moved } });
+      submit({ operation: "datasync", args: { path: moved } });
+      await progress.until(() => outcomes.length === 9);
+      assert.deepEqual(outcomes.map(faultOf), Array<string>(9).fill("none"));
+      assert.equal(await hands.do("size", { path: moved }), 0);
+      assert.equal(faultOf(await hands.try("size", { path })), "ENOENT");
+    });
 
-    check(
-      "keeps a path's operations in order during writes",
-      async (hands, { disk, progress }) => {
-        const path = `${hands.root}/file`;
-        await hands.do("create", { path });
-        const outcomes: Outcome<unknown>[] = [];
-        const submit = (request: DiskRequest): void => {
-          const atOnce = disk.submit(request, (outcome) => outcomes.push(outcome));
-          if (atOnce !== undefined) outcomes.push(atOnce);
-        };
-        const write = (position: number, text: string): void =>
-          submit({ operation: "write", args: { path, position, chunks: [bytesOf(text)] } });
-        // Any reordering would produce different file content.
-        write(0, "abcdef");
-        write(2, "CDEF");
-        submit({ operation: "truncate", args: { path, size: 4 } });
-        write(4, "gh");
-        submit({ operation: "size", args: { path } });
-        submit({ operation: "datasync", args: { path } });
-        submit({ operation: "rename", args: { from: path, to: `${path}.moved` } });
-        submit({ operation: "create", args: { path } });
-        write(0, "new");
-        await progress.until(() => outcomes.length === 9);
-        assert.deepEqual(outcomes.map(faultOf), Array<string>(9).fill("none"));
-        assert.equal(await hands.text(`${path}.moved`), "abCDgh");
-        assert.equal(await hands.text(path), "new");
-      },
-    );
+    check("keeps a path's operations in order during writes", async (hands, { disk, progress }) => {
+      const path = `${hands.root}/file`;
+      await hands.do("create", { path });
+      const outcomes: Outcome<unknown>[] = [];
+      const submit = (request: DiskRequest): void => {
+        const atOnce = disk.submit(request, (outcome) => outcomes.push(outcome));
+        if (atOnce !== undefined) outcomes.push(atOnce);
+      };
+      const write = (position: number, text: string): void =>
+        submit({ operation: "write", args: { path, position, chunks: [bytesOf(text)] } });
+      // Any reordering would produce different file content.
+      write(0, "abcdef");
+      write(2, "CDEF");
+      submit({ operation: "truncate", args: { path, size: 4 } });
+      write(4, "gh");
+      submit({ operation: "size", args: { path } });
+      submit({ operation: "datasync", args: { path } });
+      submit({ operation: "rename", args: { from: path, to: `${path}.moved` } });
+      submit({ operation: "create", args: { path } });
+      write(0, "new");
+      await progress.until(() => outcomes.length === 9);
+      assert.deepEqual(outcomes.map(faultOf), Array<string>(9).fill("none"));
+      assert.equal(await hands.text(`${path}.moved`), "abCDgh");
+      assert.equal(await hands.text(path), "new");
+    });
 
     check("reports total and free space", async (hands) => {
       const { totalBytes, freeBytes } = await hands.do("space", { path: hands.root });

@@ -114,14 +114,39 @@ export function tlsContract(
       TlsDialOptions | undefined,
       string | null | false,
     ][] = [
-      ["accepts a client without a certificate when client auth is off", tlsSettings(node), silent, null],
-      ["ignores a client certificate when client auth is off", tlsSettings(node), showing(stranger), null],
+      [
+        "accepts a client without a certificate when client auth is off",
+        tlsSettings(node),
+        silent,
+        null,
+      ],
+      [
+        "ignores a client certificate when client auth is off",
+        tlsSettings(node),
+        showing(stranger),
+        null,
+      ],
       ["identifies a client by its certificate", asking("required"), showing(client), clientName],
-      ["accepts a client without a certificate when one is only requested", asking("requested"), silent, null],
-      ["identifies a client that sends an optional certificate", asking("requested"), showing(client), clientName],
+      [
+        "accepts a client without a certificate when one is only requested",
+        asking("requested"),
+        silent,
+        null,
+      ],
+      [
+        "identifies a client that sends an optional certificate",
+        asking("requested"),
+        showing(client),
+        clientName,
+      ],
       ["refuses a client without a required certificate", asking("required"), silent, false],
       ["refuses a certificate from another CA", asking("required"), showing(stranger), false],
-      ["refuses an optional certificate from another CA", asking("requested"), showing(stranger), false],
+      [
+        "refuses an optional certificate from another CA",
+        asking("requested"),
+        showing(stranger),
+        false,
+      ],
       ["refuses a client that doesn't speak TLS", tlsSettings(node), undefined, false],
     ];
     for (const [what, listens, dials, expected] of cases) {

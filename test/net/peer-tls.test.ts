@@ -142,14 +142,22 @@ describe("certificates with node IDs", () => {
 
   for (const [who, dials, reason] of [
     ["another node's certificate", (nodes) => nodeOf(nodes, 3), /is that of node 3/],
-    ["a certificate without a node ID", (nodes) => nodes.sign("alice"), /shows no certificate of a node/],
+    [
+      "a certificate without a node ID",
+      (nodes) => nodes.sign("alice"),
+      /shows no certificate of a node/,
+    ],
     [
       "an expired certificate",
       (nodes) => nodes.sign("late", { uri: nodeUri(2), days: -0.5 }),
       /CERT_HAS_EXPIRED/,
     ],
     ["a client's", (_, clients) => clients.sign("alice"), /has not signed .*for CN=alice/],
-    ["a client certificate with the node's ID", (_, clients) => nodeOf(clients, 2), /has not signed/],
+    [
+      "a client certificate with the node's ID",
+      (_, clients) => nodeOf(clients, 2),
+      /has not signed/,
+    ],
   ] as const satisfies [string, (nodes: Authority, clients: Authority) => string, RegExp][]) {
     it(`refuse ${who}, with an error on both sides`, async (t) => {
       const { result, accepted, refusals } = await meet(t, (nodes) => nodeOf(nodes, 1), dials);

@@ -112,7 +112,7 @@ describe("readTls", () => {
       return read.ok ? read.value.doubt : read.detail;
     };
     assert.equal(doubtAt(0), null);
-    assert.match(doubtAt(3 * 86_400_000) ?? "", /has ended/);
+    assert.match(doubtAt(3 * 86_400_000) ?? "", /has expired/);
     assert.match(doubtAt(-3 * 86_400_000) ?? "", /not valid until/);
   });
 });

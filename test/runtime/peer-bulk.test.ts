@@ -73,7 +73,9 @@ describe("the bulk lane", () => {
       assert.equal(connections().length, 2, "the two ends of one stream");
       sendBulk(a, 2, "there");
       sendBulk(b, 1, "back");
-      until("received", () => [a, b].every((worker) => worker.messages("bulk message").length === 1));
+      until("received", () =>
+        [a, b].every((worker) => worker.messages("bulk message").length === 1),
+      );
     }
   });
 

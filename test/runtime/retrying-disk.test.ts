@@ -74,7 +74,10 @@ for (const answers of ["synchronously", "later"] as const) {
           assert.equal(asked(), "done", operation);
           assert.deepEqual(fixture.carriedOut, [operation]);
           assert.equal(fixture.clock.timerCount, 0);
-          assert.ok(fixture.logged.length > 0 && fixture.logged.length <= 61, `${fixture.logged.length}`);
+          assert.ok(
+            fixture.logged.length > 0 && fixture.logged.length <= 61,
+            `${fixture.logged.length}`,
+          );
         }
       });
     }

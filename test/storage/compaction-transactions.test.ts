@@ -14,13 +14,13 @@ import {
 } from "../../protocol/src/kafka/record-batch.ts";
 import { batchInfoAt } from "../../src/storage/log.ts";
 import { batchesOf, compact, keyedBatch } from "../support/compaction-fixtures.ts";
-import { LogFixture } from "../support/log-desk.ts";
+import { LogHarness } from "../support/log-harness.ts";
 import { committedOf } from "../support/read-committed.ts";
 
 const HORIZON_MS = 50_000;
 const EXPIRY_MS = 400_000;
 
-class Fixture extends LogFixture {
+class Fixture extends LogHarness {
   readonly #sequences = new Map<number, number>();
 
   constructor() {
@@ -171,7 +171,10 @@ describe("compaction of transactions", () => {
       }
       assert.deepEqual(fixture.committed().toSorted(), expected.toSorted(), `seed ${seed}`);
       fixture.startAnew();
-      assert.equal(fixture.log.lastStableOffset(fixture.log.logEndOffset), fixture.log.logEndOffset);
+      assert.equal(
+        fixture.log.lastStableOffset(fixture.log.logEndOffset),
+        fixture.log.logEndOffset,
+      );
       assert.deepEqual(fixture.committed().toSorted(), expected.toSorted(), `seed ${seed}`);
     }
   });

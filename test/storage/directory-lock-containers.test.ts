@@ -114,26 +114,19 @@ describe("data directory without a kernel lock", () => {
     assert.match(outcome.detail, new RegExp(`in use by process ${first.child.pid}$`));
   });
 
-  it(
-    "is taken over from a paused owner, which is then notified",
-    { skip: !isRoot },
-    async (t) => {
-      const directory = tooLong(t);
-      const first = lockerInContainer(t, "first", directory);
-      assert.equal(await first.said(), "held");
-      assert.match(
-        await lockerInContainer(t, "second", directory).said(),
-        /in use by process 1 on first$/,
-      );
-      first.signal("SIGSTOP");
-      const third = lockerInContainer(t, "third", directory);
-      assert.equal(await third.said(), "held");
-      first.signal("SIGCONT");
-      assert.match(
-        await first.said(),
-        /^lost: process 1 on third has taken over the data directory/,
-      );
-      writeFileSync(join(directory, "still-there"), "");
-    },
-  );
+  it("is taken over from a paused owner, which is then notified", { skip: !isRoot }, async (t) => {
+    const directory = tooLong(t);
+    const first = lockerInContainer(t, "first", directory);
+    assert.equal(await first.said(), "held");
+    assert.match(
+      await lockerInContainer(t, "second", directory).said(),
+      /in use by process 1 on first$/,
+    );
+    first.signal("SIGSTOP");
+    const third = lockerInContainer(t, "third", directory);
+    assert.equal(await third.said(), "held");
+    first.signal("SIGCONT");
+    assert.match(await first.said(), /^lost: process 1 on third has taken over the data directory/);
+    writeFileSync(join(directory, "still-there"), "");
+  });
 });

@@ -141,23 +141,23 @@ describe("data directory lock", () => {
     assert.equal(readFileSync(join(directory, LOCK_FILE), "utf8"), text);
   });
 
-  it("succeeds on a full disk, where the owner file can't be written", { skip: !isRoot }, async (t) => {
-    const directory = smallDisk(t);
-    assert.throws(() => writeFileSync(join(directory, "all"), new Uint8Array(2 ** 20)), /ENOSPC/);
-    await locked(t, directory);
-    assert.match(await refusal(directory), /in use/);
-  });
-
   it(
-    "ignores a lock from before the last reboot",
-    { skip: !onLinux },
+    "succeeds on a full disk, where the owner file can't be written",
+    { skip: !isRoot },
     async (t) => {
-      const directory = scratchDirectory(t);
-      const holder = { pid: 1, host: hostname(), bootId: "earlier", startTime: "1" };
-      writeFileSync(join(directory, LOCK_FILE), JSON.stringify(holder));
+      const directory = smallDisk(t);
+      assert.throws(() => writeFileSync(join(directory, "all"), new Uint8Array(2 ** 20)), /ENOSPC/);
       await locked(t, directory);
+      assert.match(await refusal(directory), /in use/);
     },
   );
+
+  it("ignores a lock from before the last reboot", { skip: !onLinux }, async (t) => {
+    const directory = scratchDirectory(t);
+    const holder = { pid: 1, host: hostname(), bootId: "earlier", startTime: "1" };
+    writeFileSync(join(directory, LOCK_FILE), JSON.stringify(holder));
+    await locked(t, directory);
+  });
 
   for (const text of ["", "not json", "null", "{}", '{"pid":-1,"worker":"h","bootId":"b"}']) {
     it(`ignores a lock file that contains ${JSON.stringify(text)}`, async (t) => {

@@ -6,7 +6,7 @@ import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { describe, it } from "node:test";
 import { gunzipSync } from "node:zlib";
-import { LogFixture } from "../support/log-desk.ts";
+import { LogHarness } from "../support/log-harness.ts";
 import { directory } from "../support/log-fixtures.ts";
 import { committedOf } from "../support/read-committed.ts";
 
@@ -23,8 +23,8 @@ const path =
 const recorded = JSON.parse(gunzipSync(readFileSync(path)).toString()) as Recorded;
 const indexes = Object.keys(recorded.files).filter((name) => name.endsWith(".txnindex"));
 
-function fixtureWith(isKept: (name: string) => boolean, cleanStart: boolean): LogFixture {
-  const fixture = new LogFixture();
+function fixtureWith(isKept: (name: string) => boolean, cleanStart: boolean): LogHarness {
+  const fixture = new LogHarness();
   for (const name of fixture.names()) fixture.files.do("unlink", { path: `${directory}/${name}` });
   for (const [name, content] of Object.entries(recorded.files)) {
     if (name === "partition.metadata" || !isKept(name)) continue;
@@ -35,7 +35,7 @@ function fixtureWith(isKept: (name: string) => boolean, cleanStart: boolean): Lo
   return fixture;
 }
 
-function readCommitted({ driver, log }: LogFixture, from: number, maxBytes: number): string[] {
+function readCommitted({ driver, log }: LogHarness, from: number, maxBytes: number): string[] {
   const end = log.lastStableOffset(log.logEndOffset);
   const records: string[] = [];
   for (let offset = from; offset < end;) {
@@ -60,7 +60,10 @@ describe("a transactional log written by Kafka", () => {
       it(`${cleanStart ? "clean" : "unclean"} start, indexes ${what}`, () => {
         for (const maxBytes of [1, 300, 1e6]) {
           const fixture = fixtureWith(isKept, cleanStart);
-          assert.equal(fixture.log.lastStableOffset(fixture.log.logEndOffset), recorded.lastStableOffset);
+          assert.equal(
+            fixture.log.lastStableOffset(fixture.log.logEndOffset),
+            recorded.lastStableOffset,
+          );
           assert.deepEqual(readCommitted(fixture, 0, maxBytes), recorded.committed);
         }
       });

@@ -27,11 +27,11 @@ import {
   recordsIn,
 } from "../support/compaction-fixtures.ts";
 import { START_MS } from "../support/log-fixtures.ts";
-import { logNames, LogFixture } from "../support/log-desk.ts";
+import { logNames, LogHarness } from "../support/log-harness.ts";
 
 const compacted = { cleanupPolicy: ["compact"] as const };
 
-class Fixture extends LogFixture {
+class Fixture extends LogHarness {
   readonly written: Found[] = [];
 
   put(records: readonly Keyed[], options: BatchOptions = {}): void {
@@ -59,7 +59,7 @@ class Fixture extends LogFixture {
   }
 }
 
-function fixtureOf(changes: ConstructorParameters<typeof LogFixture>[0] = {}): Fixture {
+function fixtureOf(changes: ConstructorParameters<typeof LogHarness>[0] = {}): Fixture {
   return new Fixture({ ...compacted, segmentMs: 900_000, ...changes });
 }
 
@@ -95,7 +95,8 @@ describe("compaction", () => {
     fixture.rollNow();
     fixture.put([{ key: "z", value: "1" }]);
     fixture.compact();
-    for (const from of [0, 1, 2]) assert.deepEqual(told(fixture.records(from)), told(fixture.records(2)));
+    for (const from of [0, 1, 2])
+      assert.deepEqual(told(fixture.records(from)), told(fixture.records(2)));
     assert.deepEqual(told(fixture.records(1)), ["2 a=3", "3 b=1", "4 z=1"]);
     assert.deepEqual(told(fixture.records(3)), ["3 b=1", "4 z=1"]);
   });
@@ -271,7 +272,8 @@ describe("compaction", () => {
 
   it("honors the dirty ratio and the minimum and maximum lag", () => {
     const fixture = fixtureOf();
-    for (let at = 0; at < 10; at++) fixture.put([{ key: "a", value: "1", timestampMs: fixture.nowMs }]);
+    for (let at = 0; at < 10; at++)
+      fixture.put([{ key: "a", value: "1", timestampMs: fixture.nowMs }]);
     const ripe = { minCompactionLagMs: 2_000_000 };
     fixture.rollNow();
     assert.equal(fixture.compact(ripe), undefined, "too young");
@@ -336,7 +338,10 @@ describe("compaction", () => {
   it("matches a simple model for random writes", () => {
     for (let seed = 1; seed <= 25; seed++) {
       const prng = new Prng(seed, "compaction");
-      const fixture = fixtureOf({ segmentBytes: 1_200, indexIntervalBytes: prng.pick([0, 200, 4096]) });
+      const fixture = fixtureOf({
+        segmentBytes: 1_200,
+        indexIntervalBytes: prng.pick([0, 200, 4096]),
+      });
       let cleanedTo = 0;
       for (let round = 0; round < 4; round++) {
         for (let batch = prng.between(1, 25); batch > 0; batch--) {

@@ -10,7 +10,7 @@ import { batchInfoAt, Log } from "../../src/storage/log.ts";
 import type { Batch, RecoveryReport } from "../../src/storage/log.ts";
 import type { Bench } from "../support/log-fixtures.ts";
 import { batchOf, benchOf, optionsOf, START_MS } from "../support/log-fixtures.ts";
-import { LogFixture } from "../support/log-desk.ts";
+import { LogHarness } from "../support/log-harness.ts";
 import type { Driver } from "../support/run-routine.ts";
 
 const changes = { segmentBytes: 3_000, indexIntervalBytes: 300 };
@@ -124,7 +124,7 @@ describe("a log with a flipped bit", () => {
   }
 
   it("never silently skips a batch with a corrupt base offset, at any position", () => {
-    const fixture = new LogFixture({ segmentBytes: 400 });
+    const fixture = new LogHarness({ segmentBytes: 400 });
     for (let at = 0; at < 12; at++) fixture.append();
     fixture.driver.run(fixture.log.close());
     const path = `${fixture.log.directory}/00000000000000000000.log`;
@@ -136,7 +136,9 @@ describe("a log with a flipped bit", () => {
         bad[at + (bit >> 3)]! ^= 1 << (bit & 7);
         fixture.files.write(path, bad);
         fixture.reopen({ cleanStart: true });
-        const fault = fixture.fault(fixture.log.read(baseOffset, 1, fixture.log.logEndOffset, true));
+        const fault = fixture.fault(
+          fixture.log.read(baseOffset, 1, fixture.log.logEndOffset, true),
+        );
         assert.equal(fault, "corrupt", `offset ${baseOffset}, bit ${bit}`);
       }
     }
@@ -218,7 +220,8 @@ describe("a segment file that shrinks while the log is open", () => {
     for (const left of [size, size + 10, size + 70]) {
       driver.run(disk("truncate", { path, size: left }));
       const before = bench.sim.operations;
-      bench.sim.beforeOperation = (count) => assert.ok(count < before + 100, "the read loop never ends");
+      bench.sim.beforeOperation = (count) =>
+        assert.ok(count < before + 100, "the read loop never ends");
       assert.equal(driver.try(log.read(2, 1_000, log.logEndOffset, true))?.ok, false);
       const sound = driver.run(log.read(1, 1_000, log.logEndOffset, true));
       assert.deepEqual(sound, batches[1]!.bytes);

@@ -6,11 +6,11 @@ import { describe, it } from "node:test";
 import type { DiskRequest } from "../../src/runtime/ports.ts";
 import { Log, removeLogDirectory } from "../../src/storage/log.ts";
 import { batchOf, benchOf, directory, optionsOf } from "../support/log-fixtures.ts";
-import { logNames, LogFixture } from "../support/log-desk.ts";
+import { logNames, LogHarness } from "../support/log-harness.ts";
 
 describe("opening", () => {
   it("needs only a few disk operations", () => {
-    const fixture = new LogFixture();
+    const fixture = new LogHarness();
     for (let at = 0; at < 200; at++) {
       fixture.append({ valueBytes: 900, producerId: 5, producerEpoch: 0, baseSequence: at });
     }
@@ -27,7 +27,7 @@ describe("opening", () => {
   });
 
   it("doesn't scan a large segment after a clean shutdown", () => {
-    const fixture = new LogFixture({ segmentBytes: 1e8 });
+    const fixture = new LogHarness({ segmentBytes: 1e8 });
     for (let at = 0; at < 60; at++) fixture.append({ valueBytes: 20_000 });
     fixture.driver.run(fixture.log.close());
     let bytesRead = 0;
@@ -42,7 +42,7 @@ describe("opening", () => {
   });
 
   it("doesn't rescan data below the recovery point", () => {
-    const fixture = new LogFixture({ segmentBytes: 1e8 });
+    const fixture = new LogHarness({ segmentBytes: 1e8 });
     for (let at = 0; at < 60; at++) fixture.append({ valueBytes: 20_000 });
     fixture.driver.run(fixture.log.checkpoint());
     for (let at = 0; at < 3; at++) fixture.append({ valueBytes: 20_000 });
@@ -53,7 +53,7 @@ describe("opening", () => {
   });
 
   it("reads only the last segment after a crash, even after many checkpoints", () => {
-    const fixture = new LogFixture({ segmentBytes: 100_000 });
+    const fixture = new LogHarness({ segmentBytes: 100_000 });
     for (let at = 0; at < 100; at++) fixture.append({ valueBytes: 20_000 });
     const { activeBaseOffset } = fixture.log;
     for (let checkpoints = 0; checkpoints < 8; checkpoints++) {
@@ -70,7 +70,7 @@ describe("opening", () => {
   });
 
   it("refuses another topic's directory, and rewrites a lost topic ID", () => {
-    const fixture = new LogFixture();
+    const fixture = new LogHarness();
     const other = "OOOOOOOOOOOOOOOOOOOOOA";
     assert.equal(fixture.fault(fixture.open({ topicId: other })), "refused");
     for (const text of ["", "version: 0\n", "nonsense"]) {
@@ -98,7 +98,7 @@ describe("opening", () => {
   });
 
   it("clamps checkpointed offsets to the log", () => {
-    const fixture = new LogFixture();
+    const fixture = new LogHarness();
     for (let at = 0; at < 5; at++) fixture.append();
     const report = fixture.reopen({ recoveryPoint: 999, logStartOffset: 3 });
     assert.equal(report.recoveryPointClamped, true);
@@ -110,7 +110,7 @@ describe("opening", () => {
   });
 
   it("starts an empty log at the checkpointed offset", () => {
-    const fixture = new LogFixture();
+    const fixture = new LogHarness();
     fixture.files.do("unlink", { path: fixture.log.activePath() });
     fixture.reopen({ logStartOffset: 42 });
     assert.deepEqual([fixture.log.logStartOffset, fixture.log.logEndOffset], [42, 42]);
@@ -119,7 +119,7 @@ describe("opening", () => {
   });
 
   it("cleans up after an interrupted deletion or compaction", () => {
-    const fixture = new LogFixture({ segmentBytes: 300 });
+    const fixture = new LogHarness({ segmentBytes: 300 });
     for (let at = 0; at < 12; at++) fixture.append();
     const [first, second, third] = logNames(fixture.names());
     assert.ok(third !== undefined && second !== undefined);
@@ -143,7 +143,7 @@ describe("opening", () => {
 
   it("keeps the segments after a gap from Kafka's compaction, without any checkpoint", () => {
     // The topic may no longer be compacted, or its settings may be unknown.
-    const fixture = new LogFixture({ segmentBytes: 300 });
+    const fixture = new LogHarness({ segmentBytes: 300 });
     for (let at = 0; at < 12; at++) fixture.append();
     fixture.driver.run(fixture.log.close());
     fixture.files.write(`${directory}/00000000000000000000.log`, batchOf(0).bytes);
@@ -153,7 +153,7 @@ describe("opening", () => {
   });
 
   it("finishes an interrupted swap", () => {
-    const fixture = new LogFixture({ segmentBytes: 300, cleanupPolicy: ["compact"] });
+    const fixture = new LogHarness({ segmentBytes: 300, cleanupPolicy: ["compact"] });
     for (let at = 0; at < 12; at++) fixture.append();
     const [first, second, third] = logNames(fixture.names());
     const name = (base: number, suffix: string): string =>
@@ -171,14 +171,14 @@ describe("opening", () => {
 
 describe("removing", () => {
   it("deletes the directory", () => {
-    const fixture = new LogFixture({ segmentBytes: 300 });
+    const fixture = new LogHarness({ segmentBytes: 300 });
     for (let at = 0; at < 5; at++) fixture.append();
     fixture.driver.run(fixture.log.remove());
     assert.deepEqual(fixture.files.list("/data"), []);
   });
 
   it("leaves nothing that looks like a log if it's interrupted", () => {
-    const fixture = new LogFixture();
+    const fixture = new LogHarness();
     fixture.append();
     fixture.disk.failNext("unlink", "EIO");
     assert.equal(fixture.fault(fixture.log.remove()), "EIO");
@@ -190,7 +190,7 @@ describe("removing", () => {
   });
 
   it("shortens a name that would be too long", () => {
-    const fixture = new LogFixture();
+    const fixture = new LogHarness();
     const long = { ...optionsOf(), directory: `/data/${"t".repeat(249)}-0` };
     const log = fixture.driver.run(Log.create(long));
     fixture.driver.run(log.remove());
@@ -200,7 +200,7 @@ describe("removing", () => {
 
 describe("truncateFullyAndStartAt", () => {
   it("removes everything and continues from the new offset", () => {
-    const fixture = new LogFixture({ segmentBytes: 300 });
+    const fixture = new LogHarness({ segmentBytes: 300 });
     for (let at = 0; at < 12; at++) {
       fixture.append({ producerId: 5, producerEpoch: 0, baseSequence: at });
     }

@@ -7,11 +7,11 @@ import { FaultRaised } from "../../protocol/src/base/outcome.ts";
 import type { Disk } from "../../src/runtime/ports.ts";
 import { memoryDisk } from "../../src/storage/memory-disk.ts";
 import { batchOf, START_MS } from "../support/log-fixtures.ts";
-import { logNames, LogFixture } from "../support/log-desk.ts";
+import { logNames, LogHarness } from "../support/log-harness.ts";
 
 describe("appending", () => {
   it("rolls by size, and writes indexes and a snapshot", () => {
-    const fixture = new LogFixture({ segmentBytes: 500, indexIntervalBytes: 100 });
+    const fixture = new LogHarness({ segmentBytes: 500, indexIntervalBytes: 100 });
     for (let at = 0; at < 12; at++) fixture.append();
     const bases = logNames(fixture.names());
     assert.ok(bases.length > 1);
@@ -24,7 +24,7 @@ describe("appending", () => {
   });
 
   it("rolls when a batch is more than segment.ms newer than the segment's first", () => {
-    const fixture = new LogFixture({ segmentMs: 1_000 });
+    const fixture = new LogHarness({ segmentMs: 1_000 });
     fixture.append({ timestampMs: 5_000 });
     fixture.append({ timestampMs: 6_000 });
     assert.equal(fixture.log.segmentCount, 1);
@@ -38,7 +38,7 @@ describe("appending", () => {
   });
 
   it("rolls by wall-clock time in rollIfDue, or when records have no timestamps", () => {
-    const fixture = new LogFixture({ segmentMs: 1_000 });
+    const fixture = new LogHarness({ segmentMs: 1_000 });
     fixture.append({ timestampMs: -1 });
     fixture.nowMs += 1_001;
     fixture.append({ timestampMs: -1 });
@@ -52,13 +52,13 @@ describe("appending", () => {
   });
 
   it("rolls when an index is full", () => {
-    const fixture = new LogFixture({ segmentIndexBytes: 48, indexIntervalBytes: 0 });
+    const fixture = new LogHarness({ segmentIndexBytes: 48, indexIntervalBytes: 0 });
     for (let at = 0; at < 20; at++) fixture.append();
     assert.ok(fixture.log.segmentCount > 3, `${fixture.log.segmentCount} segments`);
   });
 
   it("rolls before an offset gets too far from the segment's base", () => {
-    const fixture = new LogFixture();
+    const fixture = new LogHarness();
     fixture.append();
     const far = 0x7fff_ffff;
     const near = batchOf(far, { timestampMs: START_MS });
@@ -71,9 +71,11 @@ describe("appending", () => {
   });
 
   it("appends several batches with one write", () => {
-    const fixture = new LogFixture({ segmentBytes: 1_000 });
+    const fixture = new LogHarness({ segmentBytes: 1_000 });
     const batches = Array.from({ length: 20 }, (_, offset) => batchOf(offset));
-    const asked = fixture.count(() => fixture.driver.run(fixture.log.appendAll(batches, fixture.nowMs)));
+    const asked = fixture.count(() =>
+      fixture.driver.run(fixture.log.appendAll(batches, fixture.nowMs)),
+    );
     assert.ok(asked.filter((each) => each === "write").length <= 8, asked.join(" "));
     assert.equal(fixture.log.logEndOffset, 20);
     assert.deepEqual(fixture.read(19), batches[19]!.bytes);
@@ -88,7 +90,7 @@ describe("appending", () => {
         return below.submit(request, done);
       },
     };
-    const fixture = new LogFixture({}, noted);
+    const fixture = new LogHarness({}, noted);
     const single = Array.from({ length: 300 }, (_, offset) => batchOf(offset));
     const together = new Uint8Array(Buffer.concat(single.map(({ bytes }) => bytes)));
     let at = 0;
@@ -100,7 +102,10 @@ describe("appending", () => {
     const apart = batchOf(300);
     fixture.driver.run(fixture.log.appendAll([...batches, apart], fixture.nowMs));
     assert.deepEqual(pieces, [2]);
-    assert.deepEqual(fixture.read(150).subarray(0, batches[150]!.bytes.length), batches[150]!.bytes);
+    assert.deepEqual(
+      fixture.read(150).subarray(0, batches[150]!.bytes.length),
+      batches[150]!.bytes,
+    );
     assert.deepEqual(fixture.read(300), apart.bytes);
   });
 
@@ -116,12 +121,15 @@ describe("appending", () => {
         return roomy.submit({ operation: "write", args: { path, position, chunks: part } }, done);
       },
     };
-    const fixture = new LogFixture({}, below);
+    const fixture = new LogHarness({}, below);
     fixture.append();
     const size = fixture.log.sizeBytes;
     full = true;
     const batch = batchOf(1);
-    assert.equal(fixture.fault(fixture.log.append(batch.bytes, batch.info, fixture.nowMs)), "ENOSPC");
+    assert.equal(
+      fixture.fault(fixture.log.append(batch.bytes, batch.info, fixture.nowMs)),
+      "ENOSPC",
+    );
     assert.equal(fixture.log.logEndOffset, 1);
     assert.equal(fixture.files.read(fixture.log.activePath()).length, size);
     assert.equal(fixture.read(0).length, size);
@@ -132,7 +140,7 @@ describe("appending", () => {
   });
 
   it("fails with EIO if a partial write can't be truncated", () => {
-    const fixture = new LogFixture();
+    const fixture = new LogHarness();
     fixture.disk.failNext("write", "ENOSPC");
     fixture.disk.failNext("truncate", "EIO");
     const batch = batchOf(0);
@@ -140,7 +148,7 @@ describe("appending", () => {
   });
 
   it("needs one disk write per append", () => {
-    const fixture = new LogFixture();
+    const fixture = new LogHarness();
     fixture.append();
     assert.deepEqual(
       fixture.count(() => fixture.append()),
@@ -151,7 +159,7 @@ describe("appending", () => {
 
 describe("reading", () => {
   it("continues a sequential read with one operation, and reads nothing twice", () => {
-    const fixture = new LogFixture({ indexIntervalBytes: 200 });
+    const fixture = new LogHarness({ indexIntervalBytes: 200 });
     for (let at = 0; at < 100; at++) fixture.append({ valueBytes: 100 });
     let offset = 0;
     let bytes = fixture.read(0, 500);
@@ -165,7 +173,7 @@ describe("reading", () => {
   });
 
   it("returns an oversized batch whole or not at all", () => {
-    const fixture = new LogFixture({ segmentBytes: 10_000_000 });
+    const fixture = new LogHarness({ segmentBytes: 10_000_000 });
     fixture.append();
     fixture.append({ valueBytes: 3_000_000 });
     fixture.append();
@@ -180,7 +188,7 @@ describe("reading", () => {
   });
 
   it("refuses offsets outside the log", () => {
-    const fixture = new LogFixture();
+    const fixture = new LogHarness();
     for (let at = 0; at < 5; at++) fixture.append();
     fixture.driver.run(fixture.log.advanceLogStart(2, fixture.nowMs));
     for (const offset of [-1, 0, 1, 6]) {
@@ -190,7 +198,7 @@ describe("reading", () => {
   });
 
   it("restarts when retention removes its segment during the read", () => {
-    const fixture = new LogFixture({ segmentBytes: 300, retentionBytes: 100 });
+    const fixture = new LogHarness({ segmentBytes: 300, retentionBytes: 100 });
     for (let at = 0; at < 10; at++) fixture.append();
     const reading = fixture.log.read(0, 100, 10, true);
     const first = reading.next();
@@ -205,7 +213,7 @@ describe("reading", () => {
   });
 
   it("returns buffers that the caller owns", () => {
-    const fixture = new LogFixture();
+    const fixture = new LogHarness();
     fixture.append();
     const bytes = fixture.read(0);
     bytes.fill(0);
@@ -214,14 +222,14 @@ describe("reading", () => {
 });
 
 describe("timestamp lookups", () => {
-  const found = (fixture: LogFixture, timestamp: number) => {
+  const found = (fixture: LogHarness, timestamp: number) => {
     const { log } = fixture;
     const result = fixture.driver.run(log.offsetForTimestamp(timestamp, log.logEndOffset));
     return result === null ? null : [result.offset, result.timestamp, result.leaderEpoch];
   };
 
   it("find the record inside a batch, compressed or not", () => {
-    const fixture = new LogFixture({ indexIntervalBytes: 100 });
+    const fixture = new LogHarness({ indexIntervalBytes: 100 });
     for (const compression of ["none", "gzip", "none"] as const) {
       const timestampMs = 1_000 + fixture.log.logEndOffset * 10;
       fixture.append({ records: 10, stepMs: 10, timestampMs, compression, leaderEpoch: 3 });
@@ -240,7 +248,7 @@ describe("timestamp lookups", () => {
   });
 
   it("use one timestamp for a whole batch with LogAppendTime", () => {
-    const fixture = new LogFixture();
+    const fixture = new LogHarness();
     fixture.append({ records: 5, stepMs: 10, timestampMs: 1_000, logAppendTimeMs: 5_000 });
     fixture.append({ records: 5, stepMs: 10, timestampMs: 1_000, logAppendTimeMs: 6_000 });
     assert.deepEqual(found(fixture, 1_010), [0, 5_000, 0]);
@@ -248,17 +256,17 @@ describe("timestamp lookups", () => {
   });
 
   it("find the first record with the largest timestamp, in any segment", () => {
-    const fixture = new LogFixture({ segmentBytes: 300 });
+    const fixture = new LogHarness({ segmentBytes: 300 });
     for (const timestampMs of [5, 9, 3, 9, 1, 2, 9, 4]) fixture.append({ timestampMs });
     const latest = fixture.driver.run(fixture.log.maxTimestamp(8));
     assert.deepEqual(latest, { offset: 1, timestamp: 9, leaderEpoch: 0 });
     fixture.driver.run(fixture.log.advanceLogStart(2, fixture.nowMs));
     assert.equal(fixture.driver.run(fixture.log.maxTimestamp(8))?.offset, 3);
-    assert.equal(fixture.driver.run(new LogFixture().log.maxTimestamp(0)), null);
+    assert.equal(fixture.driver.run(new LogHarness().log.maxTimestamp(0)), null);
   });
 
   it("retry when retention removes a segment meanwhile", () => {
-    const fixture = new LogFixture({ segmentBytes: 300, retentionBytes: 300 });
+    const fixture = new LogHarness({ segmentBytes: 300, retentionBytes: 300 });
     for (let at = 0; at < 10; at++) fixture.append();
     fixture.driver.run(fixture.log.close());
     // Reopen, so that the old segments' indexes aren't in memory.
@@ -272,14 +280,18 @@ describe("timestamp lookups", () => {
       }
       return false;
     });
-    assert.deepEqual(found(fixture, START_MS), [log.logStartOffset, START_MS + log.logStartOffset, 0]);
+    assert.deepEqual(found(fixture, START_MS), [
+      log.logStartOffset,
+      START_MS + log.logStartOffset,
+      0,
+    ]);
     assert.ok(log.logStartOffset > 0);
   });
 });
 
 describe("retention", () => {
   it("removes segments by their latest timestamp, rolling the active one first", () => {
-    const fixture = new LogFixture({ segmentBytes: 300, retentionMs: 1_000, segmentMs: 1e12 });
+    const fixture = new LogHarness({ segmentBytes: 300, retentionMs: 1_000, segmentMs: 1e12 });
     for (let at = 0; at < 8; at++) fixture.append({ timestampMs: START_MS + at * 100 });
     fixture.nowMs = START_MS + 1_000;
     assert.equal(fixture.driver.run(fixture.log.applyRetention(fixture.nowMs, 8)), 0);
@@ -296,7 +308,7 @@ describe("retention", () => {
   });
 
   it("keeps data above the high watermark, and everything without the delete policy", () => {
-    const fixture = new LogFixture({ segmentBytes: 300, retentionMs: 1 });
+    const fixture = new LogHarness({ segmentBytes: 300, retentionMs: 1 });
     for (let at = 0; at < 8; at++) fixture.append();
     fixture.nowMs += 1e9;
     const { log } = fixture;
@@ -310,14 +322,21 @@ describe("retention", () => {
   });
 
   it("keeps at least retention.bytes", () => {
-    const fixture = new LogFixture({ segmentBytes: 300, retentionBytes: 700 });
+    const fixture = new LogHarness({ segmentBytes: 300, retentionBytes: 700 });
     for (let at = 0; at < 20; at++) fixture.append();
     fixture.driver.run(fixture.log.applyRetention(fixture.nowMs, 20));
-    assert.ok(fixture.log.sizeBytes >= 700 && fixture.log.sizeBytes < 1_100, `${fixture.log.sizeBytes}`);
+    assert.ok(
+      fixture.log.sizeBytes >= 700 && fixture.log.sizeBytes < 1_100,
+      `${fixture.log.sizeBytes}`,
+    );
   });
 
   it("renames files first and unlinks them after the delay", () => {
-    const fixture = new LogFixture({ segmentBytes: 300, retentionBytes: 300, fileDeleteDelayMs: 500 });
+    const fixture = new LogHarness({
+      segmentBytes: 300,
+      retentionBytes: 300,
+      fileDeleteDelayMs: 500,
+    });
     for (let at = 0; at < 10; at++) fixture.append();
     fixture.driver.run(fixture.log.applyRetention(fixture.nowMs, 10));
     const aside = fixture.names().filter((name) => name.endsWith(".deleted"));

@@ -16,7 +16,7 @@ import {
 } from "../../protocol/src/kafka/record-batch.ts";
 import type { LogSettings } from "../../src/storage/log.ts";
 import { batchesOf, compact } from "../support/compaction-fixtures.ts";
-import { LogFixture } from "../support/log-desk.ts";
+import { LogHarness } from "../support/log-harness.ts";
 import { directory, START_MS } from "../support/log-fixtures.ts";
 
 type Answer = readonly [timestamp: string, offset: string, found: string];
@@ -39,8 +39,8 @@ function bytesOf({ segments }: OddLog): Buffer {
 }
 
 /** Opens a log with Kafka's files. */
-function fixtureWith(log: OddLog, settings: Partial<LogSettings> = {}): LogFixture {
-  const fixture = new LogFixture({ indexIntervalBytes: 100, ...settings });
+function fixtureWith(log: OddLog, settings: Partial<LogSettings> = {}): LogHarness {
+  const fixture = new LogHarness({ indexIntervalBytes: 100, ...settings });
   for (const name of fixture.names()) fixture.files.do("unlink", { path: `${directory}/${name}` });
   for (const { baseOffset, hex } of log.segments) {
     const name = `${String(baseOffset).padStart(20, "0")}.log`;
@@ -51,7 +51,7 @@ function fixtureWith(log: OddLog, settings: Partial<LogSettings> = {}): LogFixtu
   return fixture;
 }
 
-function answerOf({ driver, log }: LogFixture, timestamp: string): Answer {
+function answerOf({ driver, log }: LogHarness, timestamp: string): Answer {
   if (timestamp === LATEST) return [timestamp, String(log.logEndOffset), "-1"];
   if (timestamp === EARLIEST) return [timestamp, String(log.logStartOffset), "-1"];
   const search =
@@ -66,7 +66,7 @@ function answerOf({ driver, log }: LogFixture, timestamp: string): Answer {
  * Corrects Kafka's answer. If a header claims a later timestamp than its records have, Kafka finds
  * nothing: it doesn't search later segments, and its max timestamp includes empty batches.
  */
-function fullAnswer({ driver, log }: LogFixture, answer: Answer): Answer {
+function fullAnswer({ driver, log }: LogHarness, answer: Answer): Answer {
   const [asked, offset] = answer;
   if (offset !== "-1") return answer;
   const batches = driver.run(batchesOf(log));
@@ -135,7 +135,9 @@ describe("a log with extreme field values", () => {
     const nowMs = START_MS + 1e9;
     for (const log of logs.filter(({ segments }) => segments.length === 1)) {
       const fixture = fixtureWith(log, { retentionMs: 1_000 });
-      const times = fixture.driver.run(batchesOf(fixture.log)).map((batch) => latestTimestampOf(batch));
+      const times = fixture.driver
+        .run(batchesOf(fixture.log))
+        .map((batch) => latestTimestampOf(batch));
       const end = fixture.log.logEndOffset;
       fixture.driver.run(fixture.log.applyRetention(nowMs, end));
       const isKept = times.some((time) => time >= nowMs - 1_000);
@@ -145,7 +147,7 @@ describe("a log with extreme field values", () => {
 });
 
 /** Returns the offset, timestamp and value of each key's last record. */
-function lastOfEachKey(fixture: LogFixture): Map<string, unknown> {
+function lastOfEachKey(fixture: LogHarness): Map<string, unknown> {
   const latest = new Map<string, unknown>();
   for (const batch of fixture.driver.run(batchesOf(fixture.log))) {
     for (const { key, value, offset, timestamp } of recordsOf(batch)) {

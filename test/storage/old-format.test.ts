@@ -4,7 +4,7 @@
 import assert from "node:assert/strict";
 import { describe, it } from "node:test";
 import { crc32 } from "node:zlib";
-import { LogFixture } from "../support/log-desk.ts";
+import { LogHarness } from "../support/log-harness.ts";
 import { directory } from "../support/log-fixtures.ts";
 
 const FIRST = `${directory}/00000000000000000000.log`;
@@ -29,7 +29,7 @@ for (const magic of [0, 1] as const) {
       const old = Buffer.concat([0, 1, 2, 9].map((at) => oldRecord(at, magic, `value ${at}`)));
 
       it("is kept and reported, and continues after its last offset", () => {
-        const fixture = new LogFixture();
+        const fixture = new LogHarness();
         fixture.files.write(FIRST, old);
         const { damaged, tornBytes } = fixture.reopen({ cleanStart, recoveryPoint: 0 });
         assert.equal(tornBytes, 0);
@@ -47,7 +47,7 @@ for (const magic of [0, 1] as const) {
 }
 
 it("reports an old-format segment to readers when newer segments follow it", () => {
-  const fixture = new LogFixture({ segmentBytes: 200 });
+  const fixture = new LogHarness({ segmentBytes: 200 });
   for (let at = 0; at < 6; at++) fixture.append();
   fixture.driver.run(fixture.log.close());
   fixture.files.write(FIRST, oldRecord(0, 1, "before"));

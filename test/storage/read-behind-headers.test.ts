@@ -4,11 +4,11 @@ import assert from "node:assert/strict";
 import { it } from "node:test";
 import { recordCountOf, recordsFrom } from "../../protocol/src/kafka/record-batch.ts";
 import { compact, keyedBatch } from "../support/compaction-fixtures.ts";
-import { LogFixture } from "../support/log-desk.ts";
+import { LogHarness } from "../support/log-harness.ts";
 
 it("reads past empty batches until it finds records", () => {
   // Each segment holds one batch.
-  const fixture = new LogFixture({ cleanupPolicy: ["compact"], segmentBytes: 120 });
+  const fixture = new LogHarness({ cleanupPolicy: ["compact"], segmentBytes: 120 });
   const { driver, log } = fixture;
   for (const text of ["a1", "a2", "a3", "a4", "z1", "z2"]) {
     const batch = keyedBatch(log.logEndOffset, [{ key: text[0]!, value: text[1]! }]);

@@ -7,19 +7,19 @@ import { Prng } from "../../src/base/prng.ts";
 import type { BatchInfo, LogSettings } from "../../src/storage/log.ts";
 import { BATCHES_REMEMBERED } from "../../src/storage/producers/producer-states.ts";
 import { compact } from "../support/compaction-fixtures.ts";
-import { LogFixture } from "../support/log-desk.ts";
+import { LogHarness } from "../support/log-harness.ts";
 import { batchOf, directory } from "../support/log-fixtures.ts";
 
 const DAY_MS = 24 * 3_600_000;
 
 /** Three producers that take turns writing, and their latest batches. */
 class Writers {
-  readonly fixture: LogFixture;
+  readonly fixture: LogHarness;
   readonly last = new Map<number, BatchInfo[]>();
   private readonly prng: Prng;
 
   constructor(settings: Partial<LogSettings> = {}, seed = 1) {
-    this.fixture = new LogFixture(settings);
+    this.fixture = new LogHarness(settings);
     this.prng = new Prng(seed, "writers");
   }
 
@@ -52,12 +52,12 @@ class Writers {
   }
 }
 
-function earlierBatchesOf(fixture: LogFixture): string {
+function earlierBatchesOf(fixture: LogHarness): string {
   const name = fixture.names().findLast((each) => each.endsWith(".producers"));
   return `${directory}/${name ?? assert.fail("there is no such file")}`;
 }
 
-type Restart = readonly [how: string, restart: (fixture: LogFixture) => void];
+type Restart = readonly [how: string, restart: (fixture: LogHarness) => void];
 const restarts: readonly Restart[] = [
   [
     "a clean shutdown",

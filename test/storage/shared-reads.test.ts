@@ -10,7 +10,7 @@ import { Log } from "../../src/storage/log.ts";
 import { realDisk } from "../../src/storage/real-disk/disk.ts";
 import { Segment } from "../../src/storage/log/segment.ts";
 import { ReadCrowd, SharedReads } from "../../src/storage/log/read-cache.ts";
-import { LogFixture } from "../support/log-desk.ts";
+import { LogHarness } from "../support/log-harness.ts";
 import { batchOf, optionsOf } from "../support/log-fixtures.ts";
 import { driverOver } from "../support/run-routine.ts";
 import { scratchDirectory } from "../support/scratch.ts";
@@ -22,7 +22,7 @@ function readsOf(asked: readonly string[]): number {
 }
 
 /** Runs rounds of one append and a read by each reader. Returns the last round's disk reads. */
-function follow(fixture: LogFixture, readers: number, rounds: number): number {
+function follow(fixture: LogHarness, readers: number, rounds: number): number {
   let reads = 0;
   for (let round = 0; round < rounds; round++) {
     const offset = fixture.log.logEndOffset;
@@ -39,23 +39,23 @@ function follow(fixture: LogFixture, readers: number, rounds: number): number {
 
 describe("readers at the same position", () => {
   it("share one disk read if there are many, but not if there are two", () => {
-    assert.equal(follow(new LogFixture(), READERS, 10), 1);
-    assert.equal(follow(new LogFixture(), 2, 30), 2);
-    assert.equal(follow(new LogFixture(), 1, 30), 1);
+    assert.equal(follow(new LogHarness(), READERS, 10), 1);
+    assert.equal(follow(new LogHarness(), 2, 30), 2);
+    assert.equal(follow(new LogHarness(), 1, 30), 1);
   });
 
   it("get buffers marked as shared, unlike a single reader", () => {
-    const fixture = new LogFixture();
+    const fixture = new LogHarness();
     follow(fixture, READERS, 10);
     const offset = fixture.log.logEndOffset - 1;
     assert.equal(fixture.log.isShared(fixture.read(offset)), true);
-    const alone = new LogFixture();
+    const alone = new LogHarness();
     follow(alone, 1, 10);
     assert.equal(alone.log.isShared(alone.read(0)), false);
   });
 
   it("see new data after a truncation", () => {
-    const fixture = new LogFixture();
+    const fixture = new LogHarness();
     follow(fixture, READERS, 10);
     const cut = fixture.log.logEndOffset - 1;
     fixture.driver.run(fixture.log.truncateTo(cut, fixture.nowMs));
@@ -66,7 +66,7 @@ describe("readers at the same position", () => {
   });
 
   it("see new data after the whole log is rewritten", () => {
-    const fixture = new LogFixture();
+    const fixture = new LogHarness();
     follow(fixture, READERS, 10);
     fixture.driver.run(fixture.log.truncateTo(0, fixture.nowMs));
     for (let n = 0; n < READERS; n++) fixture.append({ fill: 77 });

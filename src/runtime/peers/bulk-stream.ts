@@ -372,7 +372,8 @@ function readBulkHello(bytes: Uint8Array, self: BulkSelf): PeerHello | string {
   const { hello: own, runOf } = self;
   if (clusterId !== own.clusterId) return `this node belongs to cluster ${own.clusterId}`;
   if (nodeId === own.nodeId) return `the address leads back to node ${nodeId} itself`;
-  if (to === undefined || to !== runOf(own.nodeId)) return "it expects a different incarnation of this node";
+  if (to === undefined || to !== runOf(own.nodeId))
+    return "it expects a different incarnation of this node";
   if (incarnationId === undefined || incarnationId !== runOf(nodeId)) {
     return `this run of node ${nodeId} is not registered`;
   }

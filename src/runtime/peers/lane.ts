@@ -155,7 +155,10 @@ export class PeerLane {
     for (const open of [...this.#open.values()]) {
       if (mayStay(open.hello)) continue;
       open.stream.close();
-      this.#closed(open, failure("refused", "this incarnation of the node is no longer registered"));
+      this.#closed(
+        open,
+        failure("refused", "this incarnation of the node is no longer registered"),
+      );
     }
     this.#dialer.tryNow();
   }

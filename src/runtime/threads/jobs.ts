@@ -137,5 +137,7 @@ export class PortJobs implements Jobs {
 /** Refuses every job. Used when there's no job module. */
 export const noJobs: Jobs = {
   run: (job, done) =>
-    void setImmediate(() => done(failure("refused", `no job module is configured, so it can't run the job ${job.name}`))),
+    void setImmediate(() =>
+      done(failure("refused", `no job module is configured, so it can't run the job ${job.name}`)),
+    ),
 };

@@ -13,7 +13,7 @@ import { batchOf, directory, optionsOf, START_MS } from "./log-fixtures.ts";
 import type { Driver } from "./run-routine.ts";
 import { driverOver } from "./run-routine.ts";
 
-export class LogFixture {
+export class LogHarness {
   readonly disk: GatedDisk;
   readonly files: DiskByHand;
   readonly driver: Driver;
