@@ -1,8 +1,9 @@
-// The broker actor of a worker. It keeps the worker's partitions in step with the metadata, and the checkpoint files
-// in step with the partitions. At startup it reads the data directories, then announces the worker to the controller
-// until an image arrives.
+// The broker actor of a worker. It keeps the worker's partitions in step with the metadata, and the
+// checkpoint files in step with the partitions. At startup it reads the data directories, then
+// announces the worker to the controller until an image arrives.
 //
-// This file wires the parts together and routes messages. Each part owns its state, and only uses parts above it:
+// This file wires the parts together and routes messages. Each part owns its state, and only uses
+// parts above it:
 //
 //   context.ts           the metadata image and the config
 //   checkpoint-files.ts  the checkpoint files of one data directory

@@ -1,9 +1,9 @@
-// The checkpoint files of one data directory. Every worker reads them at startup. Only worker 0 writes them: the
-// workers report their offsets to it, and get a reply once the files have them.
+// The checkpoint files of one data directory. Every worker reads them at startup. Only worker 0
+// writes them: the workers report their offsets to it, and get a reply once the files have them.
 //
-// The offsets are hints that each log clamps to what it really has. That's only safe for hints about the same log:
-// the log start of a deleted topic would delete records of a new topic with the same name. So an entry is removed
-// from the files before a directory with its name is created.
+// The offsets are hints that each log clamps to what it really has. That's only safe for hints
+// about the same log: the log start of a deleted topic would delete records of a new topic with the
+// same name. So an entry is removed from the files before a directory with its name is created.
 
 import { isSame } from "../../../protocol/src/base/bytes.ts";
 import type { Outcome } from "../../../protocol/src/base/outcome.ts";
@@ -42,7 +42,10 @@ const READ_ATTEMPTS_MAX = 3;
 const LINES_PER_TURN = 2_000;
 
 type Offsets = { readonly [K in Kind]?: number };
-/** `workerIndex` is undefined for an entry that was read from the files and hasn't been reported since. */
+/**
+ * `workerIndex` is undefined for an entry that was read from the files and hasn't been reported
+ * since.
+ */
 type Entry = { readonly workerIndex: number | undefined; readonly offsets: Offsets };
 type Lines = { readonly [K in Kind]: readonly PartitionOffset[] };
 type Requester = ReplyTo<Outcome<null>>;

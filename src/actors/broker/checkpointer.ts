@@ -1,6 +1,6 @@
-// Collects the offsets of this worker's partitions and reports them to worker 0, which writes the checkpoint files
-// (checkpoint-files.ts). That happens periodically, on request, and one last time at shutdown, when this file also
-// closes the partitions.
+// Collects the offsets of this worker's partitions and reports them to worker 0, which writes the
+// checkpoint files (checkpoint-files.ts). That happens periodically, on request, and one last time
+// at shutdown, when this file also closes the partitions.
 
 import type { Outcome } from "../../../protocol/src/base/outcome.ts";
 import { failure } from "../../../protocol/src/base/outcome.ts";
@@ -49,7 +49,8 @@ export class Checkpointer {
   /** Replies once the files of `logDirectory` have the current offsets. */
   request(logDirectory: string, replyTo: ReplyOf<"writeCheckpoints">): void {
     const { out, isDraining } = this.#context;
-    // Queuing would deadlock: the shutdown waits for the partition that asks, and writes the files anyway.
+    // Queuing would deadlock: the shutdown waits for the partition that asks, and writes the files
+    // anyway.
     if (isDraining) return out.reply(replyTo, failure("stopped", "draining"));
     if (this.#requests.push({ logDirectory, replyTo }) === 1) this.writeSoon();
   }
@@ -91,7 +92,10 @@ export class Checkpointer {
   }
 }
 
-/** One worker's offsets for every online data directory. An empty list matters too: it removes old entries. */
+/**
+ * One worker's offsets for every online data directory. An empty list matters too: it removes old
+ * entries.
+ */
 class CheckpointReport {
   readonly #byDirectory: ReadonlyMap<DataDirectory, DirectoryCheckpoint[]>;
 
@@ -122,8 +126,9 @@ class CheckpointReport {
 type CloseReply = PartitionCheckpoint & { readonly clean: boolean };
 
 /**
- * Closes the partitions in rounds, because thousands of logs can take longer than one deadline. The node starts
- * another round as long as each makes progress. A hung data directory is only waited for once.
+ * Closes the partitions in rounds, because thousands of logs can take longer than one deadline. The
+ * node starts another round as long as each makes progress. A hung data directory is only waited
+ * for once.
  */
 class Shutdown {
   readonly #context: BrokerContext;

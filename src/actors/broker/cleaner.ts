@@ -1,6 +1,6 @@
-// Decides which log to compact, like Kafka's `LogCleaner` and `LogCleanerManager`. A round compacts the dirtiest
-// log that is due, one at a time, until none is left. Each worker gets an equal share of the node's limits on
-// memory and throughput.
+// Decides which log to compact, like Kafka's `LogCleaner` and `LogCleanerManager`. A round compacts
+// the dirtiest log that is due, one at a time, until none is left. Each worker gets an equal share
+// of the node's limits on memory and throughput.
 
 import type { Routine } from "../../runtime/routine.ts";
 import { ask, askEffect, askInGroups } from "../../runtime/routine.ts";
@@ -39,7 +39,10 @@ export class Cleaner {
     return { idleMs: nowMs - (roundStartedMs ?? nowMs), dirtyRatioMax, passMsMax, keptRatio };
   }
 
-  /** Schedules the next round. Call it again after a config change, which may have shortened the backoff. */
+  /**
+   * Schedules the next round. Call it again after a config change, which may have shortened the
+   * backoff.
+   */
   startTimer(): void {
     const { out, config, isDraining } = this.context;
     if (this.isBusy || isDraining || !config.cleaner.enabled) return;

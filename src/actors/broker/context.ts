@@ -1,5 +1,5 @@
-// The state that every part of a broker actor reads: the metadata image, the config that follows from it, and
-// whether the node is shutting down.
+// The state that every part of a broker actor reads: the metadata image, the config that follows
+// from it, and whether the node is shutting down.
 
 import type { Outcome } from "../../../protocol/src/base/outcome.ts";
 import type { BrokerSettings } from "../../config/broker-config.ts";

@@ -1,6 +1,6 @@
-// Starts and stops the coordinators of this worker: a group coordinator for each partition of `__consumer_offsets`
-// that it leads, and a transaction coordinator for each partition of `__transaction_state`. A coordinator has the
-// same key as its partition.
+// Starts and stops the coordinators of this worker: a group coordinator for each partition of
+// `__consumer_offsets` that it leads, and a transaction coordinator for each partition of
+// `__transaction_state`. A coordinator has the same key as its partition.
 
 import { levelOf, TRANSACTION_VERSION } from "../../metadata/features.ts";
 import type { MetadataImage, TopicState } from "../../metadata/image.ts";
@@ -123,7 +123,10 @@ function groupOverrides(image: MetadataImage): GroupOverrides {
 export class TransactionCoordinators {
   readonly #context: BrokerContext;
   readonly #partitions: Partitions;
-  /** The leader epoch of each coordinator, by key. Its markers carry the epoch, so a new epoch needs a new actor. */
+  /**
+   * The leader epoch of each coordinator, by key. Its markers carry the epoch, so a new epoch needs
+   * a new actor.
+   */
   readonly #epochs = new Map<string, number>();
   #sentLeaders = "";
 
@@ -148,7 +151,10 @@ export class TransactionCoordinators {
     }
   }
 
-  /** Stops the coordinators whose partition is about to be removed, or has a new leader or leader epoch. */
+  /**
+   * Stops the coordinators whose partition is about to be removed, or has a new leader or leader
+   * epoch.
+   */
   *stopOutdated(removedKeys: readonly string[]): Routine<void> {
     if (this.#epochs.size === 0) return;
     const removed = new Set(removedKeys);
@@ -182,7 +188,10 @@ export class TransactionCoordinators {
     return { config: this.#context.config.transaction, clusterVersion };
   }
 
-  /** Sends the location of every transaction coordinator to this worker's transaction link, if any has moved. */
+  /**
+   * Sends the location of every transaction coordinator to this worker's transaction link, if any
+   * has moved.
+   */
   sendLeaders(image: MetadataImage): void {
     const topic = image.topicByName(TRANSACTIONS_TOPIC);
     if (topic === undefined) return;

@@ -1,9 +1,9 @@
-// A worker's view of the node's data directories: what they contain, whether they have failed, and the cleanup of
-// partition directories that deleted topics left behind.
+// A worker's view of the node's data directories: what they contain, whether they have failed, and
+// the cleanup of partition directories that deleted topics left behind.
 //
-// A partition directory `<topic>-<index>` belongs to the topic id in its partition.metadata, and only the worker of
-// that id's partition may rename it. So two workers never touch the same directory, and a new topic can't inherit
-// the files of an old one with the same name.
+// A partition directory `<topic>-<index>` belongs to the topic id in its partition.metadata, and
+// only the worker of that id's partition may rename it. So two workers never touch the same
+// directory, and a new topic can't inherit the files of an old one with the same name.
 
 import type { Fault, FaultCode } from "../../../protocol/src/base/outcome.ts";
 import { failure, need } from "../../../protocol/src/base/outcome.ts";
@@ -142,7 +142,10 @@ export class DataDirectories {
 
   // ------------------------------------------------------------ failures
 
-  /** Records that writes may be missing at the next start. Sent once, because many partitions can fail together. */
+  /**
+   * Records that writes may be missing at the next start. Sent once, because many partitions can
+   * fail together.
+   */
   reportLostWrites(directory: DataDirectory): void {
     if (this.#reportedLostWrites.has(directory)) return;
     this.#reportedLostWrites.add(directory);
@@ -170,7 +173,10 @@ export class DataDirectories {
     if (fault !== undefined && !this.#context.isDraining) this.fail(directory, fault.detail);
   }
 
-  /** Takes the directory offline on every worker. Stops the node if it holds the metadata or is the last one. */
+  /**
+   * Takes the directory offline on every worker. Stops the node if it holds the metadata or is the
+   * last one.
+   */
   fail(directory: DataDirectory, detail: string): void {
     if (directory.failure !== undefined) return;
     directory.markFailed(detail);
@@ -190,7 +196,10 @@ export class DataDirectories {
 
   // ------------------------------------------------------------ stray partition directories
 
-  /** Renames a partition directory that is in the way. As in Kafka, it's kept until an administrator deletes it. */
+  /**
+   * Renames a partition directory that is in the way. As in Kafka, it's kept until an administrator
+   * deletes it.
+   */
   *retire(logDirectory: string, directory: string, why: string): Routine<null> {
     const { environment, out } = this.#context;
     const name = strayName(directory, (length) => environment.bytes(length));
@@ -206,8 +215,8 @@ export class DataDirectories {
   }
 
   /**
-   * Has every partition directory that belongs to no current topic retired by its worker, which frees its name.
-   * Runs once, in the background, after the first metadata image.
+   * Has every partition directory that belongs to no current topic retired by its worker, which
+   * frees its name. Runs once, in the background, after the first metadata image.
    */
   *retireStrays(): Routine<void> {
     const context = this.#context;
@@ -238,7 +247,10 @@ export class DataDirectories {
     }
   }
 
-  /** Returns the directories that match no partition, or whose name occurs in several data directories. */
+  /**
+   * Returns the directories that match no partition, or whose name occurs in several data
+   * directories.
+   */
   #possibleStrays(): { readonly logDirectory: string; readonly directory: string }[] {
     const found = this.all.flatMap(({ path, names }) =>
       [...names].map((directory) => ({ logDirectory: path, directory })),
@@ -262,7 +274,9 @@ function* writeProbeFile(directory: string, workerIndex: number): Routine<null> 
   return null;
 }
 
-/** Returns `<topic>-<index>.<unique>-stray`, with the topic shortened if the name would be too long. */
+/**
+ * Returns `<topic>-<index>.<unique>-stray`, with the topic shortened if the name would be too long.
+ */
 function strayName(directory: string, randomBytes: (length: number) => Uint8Array): string {
   const unique = randomUuid(randomBytes).replaceAll("-", "_");
   const dash = directory.lastIndexOf("-");

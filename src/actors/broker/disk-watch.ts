@@ -1,8 +1,9 @@
-// Detects data directories that are full, hung or gone. It reports them to this node's controller, so that replicas
-// on other nodes can lead in the meantime (ADR 0028). It's off for a node that runs alone.
+// Detects data directories that are full, hung or gone. It reports them to this node's controller,
+// so that replicas on other nodes can lead in the meantime (ADR 0028). It's off for a node that
+// runs alone.
 //
-// A disk is hung when a partition has waited on it for a while without progress. A slow sync that no record is
-// waiting for doesn't make it hung.
+// A disk is hung when a partition has waited on it for a while without progress. A slow sync that
+// no record is waiting for doesn't make it hung.
 
 import type { Routine } from "../../runtime/routine.ts";
 import { tryDisk } from "../../runtime/routine.ts";
@@ -104,8 +105,8 @@ export class DiskWatch {
     const { out } = this.#context;
     const fields = { directory: directory.path };
     if (hangs)
-      out.log("warn", "a disk hangs: other replicas lead its partitions meanwhile", fields);
-    else out.log("info", "a disk that hung responds again", fields);
+      out.log("warn", "a disk is not responding: other replicas will lead its partitions", fields);
+    else out.log("info", "a hung disk is responding again", fields);
     for (const { ref } of this.#partitions.inDirectory(directory))
       out.tell(ref, "diskHangs", { hangs });
   }
@@ -113,7 +114,8 @@ export class DiskWatch {
   *#inspect(directory: DataDirectory): Routine<void> {
     const { path } = directory;
     this.#inspecting.add(directory);
-    // Writes to open files still succeed after their directory is deleted or unmounted, so look up a file by name.
+    // Writes to open files still succeed after their directory is deleted or unmounted, so look up
+    // a file by name.
     if (this.#context.out.workerIndex === 0) {
       const found = yield* tryDisk("bootId", { path: `${path}/${META_PROPERTIES_FILE}` });
       if (!found.ok && found.fault === "ENOENT") {

@@ -1,6 +1,6 @@
-// Applies metadata updates to this worker: first to its partitions and coordinators, then to the front door, and
-// only then does it confirm them to the controller. So a client that learns of a topic can already reach its
-// partitions.
+// Applies metadata updates to this worker: first to its partitions and coordinators, then to the
+// front door, and only then does it confirm them to the controller. So a client that learns of a
+// topic can already reach its partitions.
 
 import { ZERO_UUID } from "../../../protocol/src/base/uuid.ts";
 import type { Properties } from "../../config/sources.ts";
@@ -57,7 +57,10 @@ export class ImageFollower {
     this.#parts = parts;
   }
 
-  /** Updates that arrive meanwhile are applied together, so a topic that was created and deleted is never opened. */
+  /**
+   * Updates that arrive meanwhile are applied together, so a topic that was created and deleted is
+   * never opened.
+   */
   enqueue(update: ImageUpdate): void {
     const { isDraining, updateQueue } = this.#parts.context;
     if (isDraining) return;
@@ -179,7 +182,10 @@ export class ImageFollower {
 
   // ------------------------------------------------------------ the other actors of this worker
 
-  /** Sends the registered brokers to the replicator and the transaction link. A lone node sends nothing. */
+  /**
+   * Sends the registered brokers to the replicator and the transaction link. A lone node sends
+   * nothing.
+   */
   #sendBrokers(image: MetadataImage): void {
     if (image.brokers().size < 2 && this.#sentBrokers === "") return;
     const { out, config } = this.#parts.context;

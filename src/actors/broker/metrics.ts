@@ -1,5 +1,5 @@
-// Answers the meter's questions about this worker: its health, its counters, and the state of each partition. Loops
-// over partitions yield regularly, so that clients aren't stalled by a scrape.
+// Answers the meter's questions about this worker: its health, its counters, and the state of each
+// partition. Loops over partitions yield regularly, so that clients aren't stalled by a scrape.
 
 import { HISTOGRAM_CELLS, observe } from "../../base/histogram.ts";
 import type { PartitionRegistration } from "../../metadata/image.ts";
@@ -84,7 +84,8 @@ export class BrokerMetrics {
     for (const partition of partitions.values()) {
       const registration = topic.moveTo(partition)[partition.index];
       const { isr = [], addingReplicas = [] } = registration ?? {};
-      // Check both views: a new partition briefly has no directory, and one that was moved by hand is in another.
+      // Check both views: a new partition briefly has no directory, and one that was moved by hand
+      // is in another.
       const isOfflineInMetadata = registration && self && isInOfflineDirectory(registration, self);
       offline += Number(isOfflineInMetadata === true && offlineReason(partition) !== null);
       // A replica that a reassignment is still adding isn't expected to be in sync.

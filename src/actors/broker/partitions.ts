@@ -1,8 +1,10 @@
-// The partition actors of this worker: finds a data directory for each, and opens, reconfigures and removes them.
+// The partition actors of this worker: finds a data directory for each, and opens, reconfigures and
+// removes them.
 //
-// The controller assigns a data directory to each new replica (KIP-858). A replica that an administrator has moved
-// is opened where it is. One whose directory is gone is copied again from its leader. A partition's only replica
-// stays offline instead, because an empty log would pass for the real one (ADR 0013).
+// The controller assigns a data directory to each new replica (KIP-858). A replica that an
+// administrator has moved is opened where it is. One whose directory is gone is copied again from
+// its leader. A partition's only replica stays offline instead, because an empty log would pass for
+// the real one (ADR 0013).
 
 import type { Outcome } from "../../../protocol/src/base/outcome.ts";
 import { ZERO_UUID } from "../../../protocol/src/base/uuid.ts";
@@ -141,8 +143,9 @@ export class Partitions {
   }
 
   /**
-   * Returns the data directory that already holds the partition. There are two if a disk comes back after its
-   * replicas were copied again. The assigned one is then current, and the other copy is retired.
+   * Returns the data directory that already holds the partition. There are two if a disk comes back
+   * after its replicas were copied again. The assigned one is then current, and the other copy is
+   * retired.
    */
   *#findExisting(
     { directory, topicId }: LocalPartition,
@@ -206,11 +209,13 @@ export class Partitions {
       });
     }
     if (withoutRoom === 0) return;
-    const message = "no space left on the disk: partitions stay offline until there is some";
+    const message = "no space left on the disk: partitions stay offline until there is room";
     out.log("warn", message, { partitions: withoutRoom });
   }
 
-  /** Records that a partition has opened after waiting for disk space. Returns false if it's gone. */
+  /**
+   * Records that a partition has opened after waiting for disk space. Returns false if it's gone.
+   */
   markOpen(key: string): boolean {
     const partition = this.#byKey.get(key);
     if (partition !== undefined) partition.isOpen = true;
@@ -250,7 +255,10 @@ export class Partitions {
     };
   }
 
-  /** Retries until no checkpoint file has an entry that a deleted topic left under one of these names. */
+  /**
+   * Retries until no checkpoint file has an entry that a deleted topic left under one of these
+   * names.
+   */
   *#forgetOldCheckpoints(partitions: readonly LocalPartition[]): Routine<void> {
     const remaining = byDataDirectory(partitions);
     while (remaining.size > 0 && !this.#context.isDraining) {
@@ -264,7 +272,7 @@ export class Partitions {
           fault: outcome.fault,
           detail: outcome.detail,
         };
-        const message = "new partitions wait: the offset checkpoint files cannot be written";
+        const message = "new partitions are delayed: cannot write the offset checkpoint files";
         this.#context.out.log("warn", message, fields);
       }
       if (remaining.size > 0) yield* sleep(RETRY_MS);
@@ -285,8 +293,8 @@ export class Partitions {
   }
 
   /**
-   * Removes the checkpoint entries first, so that a free name normally has none. The removal continues if that
-   * fails, because a full disk must not prevent deleting topics.
+   * Removes the checkpoint entries first, so that a free name normally has none. The removal
+   * continues if that fails, because a full disk must not prevent deleting topics.
    */
   *remove(partitions: readonly PartitionEntry[]): Routine<void> {
     if (partitions.length === 0) return;

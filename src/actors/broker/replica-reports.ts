@@ -1,5 +1,5 @@
-// Reports to the controller when the metadata is wrong about a replica on this worker: it has failed, its log is
-// missing, or it's in a different data directory.
+// Reports to the controller when the metadata is wrong about a replica on this worker: it has
+// failed, its log is missing, or it's in a different data directory.
 
 import { ZERO_UUID } from "../../../protocol/src/base/uuid.ts";
 import { ErrorCode } from "../../../protocol/src/kafka/error-codes.ts";
@@ -33,7 +33,10 @@ export class ReplicaReports {
 
   // ------------------------------------------------------------ failed replicas
 
-  /** Has the controller move leadership away and shrink the in-sync set. An only replica isn't reported. */
+  /**
+   * Has the controller move leadership away and shrink the in-sync set. An only replica isn't
+   * reported.
+   */
   reportFailed(key: string): void {
     this.#failed.add(key);
     if (this.#failedReporters === FAILED_REPORTS_AT_ONCE) return;
@@ -46,7 +49,8 @@ export class ReplicaReports {
       this.#failed.delete(key);
       const partition = this.#partitions.get(key);
       if (partition === undefined) continue;
-      // A failed directory is reported once for all its replicas, so give that report time to take effect.
+      // A failed directory is reported once for all its replicas, so give that report time to take
+      // effect.
       if (isCoveredByDirectory(partition) && this.#isTrusted(partition))
         yield* sleep(FAILED_RETRY_MS);
       yield* this.#failUntilAccepted(partition);
@@ -55,8 +59,9 @@ export class ReplicaReports {
   }
 
   /**
-   * Gives up the eligibility of replicas whose folder is missing, before an empty log takes its place. A clean
-   * shutdown vouches for a whole data directory, so the controller could otherwise elect that empty log.
+   * Gives up the eligibility of replicas whose folder is missing, before an empty log takes its
+   * place. A clean shutdown vouches for a whole data directory, so the controller could otherwise
+   * elect that empty log.
    */
   *reportMissingLogs(opening: readonly LocalPartition[]): Routine<void> {
     const context = this.#context;
@@ -82,7 +87,10 @@ export class ReplicaReports {
     }
   }
 
-  /** Returns true if the replica leads, is in sync or is eligible, and another replica could take over. */
+  /**
+   * Returns true if the replica leads, is in sync or is eligible, and another replica could take
+   * over.
+   */
   #isTrusted(partition: LocalPartition): boolean {
     const { image, settings } = this.#context;
     const registration = partition.isLeaving ? undefined : registrationOf(image, partition);
@@ -94,8 +102,8 @@ export class ReplicaReports {
   // ------------------------------------------------------------ moved replicas
 
   /**
-   * Reports those replicas whose data directory differs from the metadata, until it matches. The controller uses
-   * the metadata to decide which replicas a failed, full or replaced disk affects.
+   * Reports those replicas whose data directory differs from the metadata, until it matches. The
+   * controller uses the metadata to decide which replicas a failed, full or replaced disk affects.
    */
   reportMoved(opened: readonly LocalPartition[]): void {
     for (const partition of opened) if (isMoved(partition)) this.#moved.add(partition);

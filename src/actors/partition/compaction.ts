@@ -1,7 +1,7 @@
 // Runs one compaction pass when the broker asks for it. The algorithm is in storage/compaction/.
 //
-// A pass runs alongside appends and fetches. Only the swap of a new segment for old ones uses the write
-// queue. Closing or removing the log waits for the pass, which then stops at its next step.
+// A pass runs alongside appends and fetches. Only the swap of a new segment for old ones uses the
+// write queue. Closing or removing the log waits for the pass, which then stops at its next step.
 
 import type { Fault, Outcome } from "../../../protocol/src/base/outcome.ts";
 import { failure, FaultRaised, need } from "../../../protocol/src/base/outcome.ts";
@@ -154,7 +154,8 @@ export class Compactor {
       return out.log("warn", "log compaction failed and will be retried", { directory, detail });
     }
     this.hasFailed = true;
-    const message = "log compaction failed, and is off for this partition until the node restarts";
+    const message =
+      "log compaction failed and is disabled for this partition until the node restarts";
     out.log("error", message, { directory, fault, detail });
   }
 }

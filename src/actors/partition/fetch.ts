@@ -1,8 +1,8 @@
-// Serves reads from a leader's log: fetches by consumers and followers, and offset lookups. Reads bypass the
-// write queue.
+// Serves reads from a leader's log: fetches by consumers and followers, and offset lookups. Reads
+// bypass the write queue.
 //
-// Batches are returned exactly as stored. The first one contains the requested offset, so it may start with
-// earlier records, which clients skip.
+// Batches are returned exactly as stored. The first one contains the requested offset, so it may
+// start with earlier records, which clients skip.
 //
 // Hot path.
 
@@ -66,7 +66,8 @@ export class Reader {
   fetch(args: FetchArgs, replyTo: ReplyOf<"fetch">): void {
     const { log, out, fault } = this.replica;
     const { fetchOffset } = args;
-    // Fetch treats every negative epoch as absent (`FetchRequest.optionalEpoch`). Other APIs only treat -1 so.
+    // Fetch treats every negative epoch as absent (`FetchRequest.optionalEpoch`). Other APIs only
+    // treat -1 so.
     const error = this.replica.leaderEpochError(Math.max(args.currentLeaderEpoch, -1));
     if (error !== ErrorCode.NONE) return out.reply(replyTo, errorReplies.fetch(error));
     // A client whose log has diverged must truncate before it continues (KIP-595).
@@ -94,7 +95,8 @@ export class Reader {
 
   private *readForConsumer(args: FetchArgs, end: number, replyTo: ReplyOf<"fetch">): Routine<void> {
     const { log, out, lastStableOffset } = this.replica;
-    // Capture these before the read. With later values, the fetcher would miss the wake-up for newer records.
+    // Capture these before the read. With later values, the fetcher would miss the wake-up for
+    // newer records.
     const highWatermark = this.replica.highWatermark.offset;
     const { fetchOffset, maxBytes, wholeFirstBatch, readCommitted } = args;
     const read = yield* attempt(log.read(fetchOffset, maxBytes, end, wholeFirstBatch));
@@ -136,7 +138,10 @@ export class Reader {
 
   // ------------------------------------------------------------ followers
 
-  /** Reads up to the log end. A fetch doesn't acknowledge anything: followers do that with `replicaAt`. */
+  /**
+   * Reads up to the log end. A fetch doesn't acknowledge anything: followers do that with
+   * `replicaAt`.
+   */
   replicaFetch(args: ArgsOf<"replicaFetch">, replyTo: ReplyOf<"replicaFetch">): void {
     const { replica } = this;
     const { leadership, log, out } = replica;
@@ -193,7 +198,9 @@ export class Reader {
     return worker === this.replica.out.workerIndex || records.length === 0;
   }
 
-  /** The buffer moves to the other worker with the reply, so it can't be shared with other readers. */
+  /**
+   * The buffer moves to the other worker with the reply, so it can't be shared with other readers.
+   */
   private *moveToWorker(read: Uint8Array): Routine<{ records: Uint8Array; hasMoved: true }> {
     const { log, out } = this.replica;
     const records = log.isShared(read) ? yield* exchange(read) : read;
@@ -255,8 +262,9 @@ export class Reader {
   }
 
   /**
-   * Returns an error if the end of the log is uncertain. After a disk error, unsynced records may be lost. And
-   * until a new leader's high watermark reaches its epoch, it may trail the previous leader's (KIP-207).
+   * Returns an error if the end of the log is uncertain. After a disk error, unsynced records may
+   * be lost. And until a new leader's high watermark reaches its epoch, it may trail the previous
+   * leader's (KIP-207).
    */
   private logEndError(version: number): ErrorCode {
     const { fault, leadership, highWatermark } = this.replica;
@@ -307,8 +315,8 @@ export class Reader {
 }
 
 /**
- * Returns where a fetcher's log diverges from this one, or undefined if they match up to `offset`. `lastEpoch`
- * is the epoch of the fetcher's last record (Kafka's `Partition.readRecords`).
+ * Returns where a fetcher's log diverges from this one, or undefined if they match up to `offset`.
+ * `lastEpoch` is the epoch of the fetcher's last record (Kafka's `Partition.readRecords`).
  */
 function findDivergence(
   log: Log,
@@ -321,7 +329,10 @@ function findDivergence(
   return epoch >= lastEpoch && endOffset >= offset ? undefined : { epoch, endOffset };
 }
 
-/** A fetcher that has diverged may be past the log end. It gets the diverging epoch instead of an error. */
+/**
+ * A fetcher that has diverged may be past the log end. It gets the diverging epoch instead of an
+ * error.
+ */
 function isOutOfRange(log: Log, offset: number, divergence: EpochEnd | undefined): boolean {
   return offset < log.logStartOffset || (divergence === undefined && offset > log.logEndOffset);
 }

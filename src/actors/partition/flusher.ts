@@ -1,5 +1,5 @@
-// Syncs the log to disk and moves its recovery point. The topic's flush policy decides when a written
-// batch is *stored*, which means that this replica may acknowledge it:
+// Syncs the log to disk and moves its recovery point. The topic's flush policy decides when a
+// written batch is *stored*, which means that this replica may acknowledge it:
 //
 //   os          once it's written; only rolled segments are synced, as in Kafka
 //   auto        like `os` while two or more replicas are in sync, like `group` for a lone leader
@@ -7,8 +7,8 @@
 //   group       once a sync that started after the write has finished; one sync covers many batches
 //   each        like `group`, but the next batch isn't written until this one is synced
 //
-// Readers see a batch once every in-sync replica has stored it. Under `group` and `each`, they never see
-// a record that a power failure could lose.
+// Readers see a batch once every in-sync replica has stored it. Under `group` and `each`, they
+// never see a record that a power failure could lose.
 
 import type { Fault, Outcome } from "../../../protocol/src/base/outcome.ts";
 import type { Routine } from "../../runtime/routine.ts";
@@ -83,7 +83,10 @@ export class Flusher {
     this.unsynced.removedBelow(this.replica.log.logStartOffset);
   }
 
-  /** Under a new policy, written batches may be stored already, or may need a sync that wasn't requested. */
+  /**
+   * Under a new policy, written batches may be stored already, or may need a sync that wasn't
+   * requested.
+   */
   policyChanged(): void {
     this.replica.out.stopTimer("flush");
     this.isFlushTimerRunning = false;
@@ -92,7 +95,10 @@ export class Flusher {
     else if (this.durableEnd < this.replica.log.logEndOffset) this.startFlushTimer();
   }
 
-  /** Runs `work` in the write queue if the replica is still healthy, then syncs the directory if needed. */
+  /**
+   * Runs `work` in the write queue if the replica is still healthy, then syncs the directory if
+   * needed.
+   */
   enqueueMaintenance(during: string, work: () => Routine<void>): void {
     this.replica.queue.enter(() => this.runMaintenance(during, work));
   }
@@ -120,7 +126,10 @@ export class Flusher {
     }
   }
 
-  /** Syncs everything written so far, including files whose sync is in flight. Runs in the write queue. */
+  /**
+   * Syncs everything written so far, including files whose sync is in flight. Runs in the write
+   * queue.
+   */
   *syncAll(): Routine<void> {
     const { replica } = this;
     if (replica.log.hasUnsyncedNames) {
@@ -168,7 +177,10 @@ export class Flusher {
 
   // ------------------------------------------------------------ syncing file names
 
-  /** Syncs the directory outside the write queue, because that takes tens of milliseconds on a busy disk. */
+  /**
+   * Syncs the directory outside the write queue, because that takes tens of milliseconds on a busy
+   * disk.
+   */
   private requestNameSync(): void {
     const { log, out } = this.replica;
     if (this.isSyncingNames || !log.hasUnsyncedNames) return;
@@ -214,8 +226,8 @@ export class Flusher {
   }
 
   /**
-   * Leaves all segment syncs to the durability actor. The OS reports a failed sync only once, so a sync
-   * from anywhere else could swallow the error.
+   * Leaves all segment syncs to the durability actor. The OS reports a failed sync only once, so a
+   * sync from anywhere else could swallow the error.
    */
   private *advanceRecoveryPoint(): Routine<void> {
     if (this.waitsForSync) yield* this.syncAll();
@@ -235,7 +247,10 @@ export class Flusher {
     out.tell(out.self, "segmentsSynced", {});
   }
 
-  /** Doesn't wait for the timer, so that recovery scans about one segment however fast the log grows. */
+  /**
+   * Doesn't wait for the timer, so that recovery scans about one segment however fast the log
+   * grows.
+   */
   segmentsSynced(): void {
     this.enqueueMaintenance("recovery point", () => this.checkpointRolledSegments());
   }
@@ -272,8 +287,8 @@ type UnsyncedFile = {
 type FileSync = { readonly path: string; readonly end: number };
 
 /**
- * Tracks how far each segment file is written and how far it's synced. A log writes to one file at a
- * time, so each file ends where the next one starts.
+ * Tracks how far each segment file is written and how far it's synced. A log writes to one file at
+ * a time, so each file ends where the next one starts.
  */
 export class UnsyncedFiles {
   /** Oldest first. Empty if everything is on disk. */
@@ -299,7 +314,9 @@ export class UnsyncedFiles {
     this.files.push({ path, writtenEnd: end, requestedEnd: syncedEnd, syncedEnd });
   }
 
-  /** Returns the syncs that haven't been requested yet, oldest first, and marks them as requested. */
+  /**
+   * Returns the syncs that haven't been requested yet, oldest first, and marks them as requested.
+   */
   takeSyncsToRequest(which: "all" | "rolled" = "all"): FileSync[] {
     const syncs: FileSync[] = [];
     for (const file of this.files) {
@@ -318,7 +335,9 @@ export class UnsyncedFiles {
       .map(({ path, writtenEnd: end }) => ({ path, end }));
   }
 
-  /** Records a successful sync. `end` is how far the file was written when the sync was requested. */
+  /**
+   * Records a successful sync. `end` is how far the file was written when the sync was requested.
+   */
   synced(path: string, end: number): void {
     const file = this.files.find((each) => each.path === path);
     // A later sync, retention or a truncation has already dropped the file.

@@ -1,6 +1,6 @@
-// Keeps a follower's log identical to its leader's. The replicator delivers the leader's batches, which are
-// appended byte for byte. Offsets that the leader doesn't have are truncated by leader epoch (KIP-101,
-// KIP-279), never by the high watermark.
+// Keeps a follower's log identical to its leader's. The replicator delivers the leader's batches,
+// which are appended byte for byte. Offsets that the leader doesn't have are truncated by leader
+// epoch (KIP-101, KIP-279), never by the high watermark.
 //
 // A message from an earlier epoch, or one that doesn't continue the log, changes nothing.
 //
@@ -52,7 +52,8 @@ export class Follower {
     if (replica.phase !== "open") return;
     const { log, out, settings } = replica;
     const { leaderId, leaderEpoch } = role;
-    // Drop epochs in which this replica led but wrote nothing, or the new leader's batches would fall in them.
+    // Drop epochs in which this replica led but wrote nothing, or the new leader's batches would
+    // fall in them.
     log.epochs.truncateFromEnd(log.logEndOffset);
     if (replica.fault === undefined && leaderId >= 0) yield* this.truncateDamage();
     if (replica.fault === undefined && flusher.waitsForSync) yield* flusher.syncAll();
@@ -182,7 +183,10 @@ export class Follower {
 
   // ------------------------------------------------------------ truncating
 
-  /** Truncates the log where it diverges from the leader's, or empties it if the leader's starts past its end. */
+  /**
+   * Truncates the log where it diverges from the leader's, or empties it if the leader's starts
+   * past its end.
+   */
   private *truncateToLeader(args: ArgsOf<"truncate">): Routine<ErrorCode> {
     const { at, divergingEpoch, startAt, leaderEpoch } = args;
     const { log, out, directory } = this.replica;
@@ -203,8 +207,9 @@ export class Follower {
   }
 
   /**
-   * Truncates the log at its first damaged or missing batch. A power failure can lose one batch and keep
-   * later ones. If the follower resumed from its log end, it would rejoin the in-sync set without that batch.
+   * Truncates the log at its first damaged or missing batch. A power failure can lose one batch and
+   * keep later ones. If the follower resumed from its log end, it would rejoin the in-sync set
+   * without that batch.
    */
   private *truncateDamage(): Routine<void> {
     const { log, out, directory } = this.replica;
@@ -225,7 +230,10 @@ export class Follower {
     );
   }
 
-  /** A full truncation empties the log and restarts it at `end`. Returns false if the replica has failed. */
+  /**
+   * A full truncation empties the log and restarts it at `end`. Returns false if the replica has
+   * failed.
+   */
   private *truncateTo(end: number, isFull: boolean): Routine<boolean> {
     const { replica, flusher } = this;
     // A sync still in flight would later be credited to new batches at the same offsets.
@@ -238,8 +246,8 @@ export class Follower {
     const done = yield* attempt(
       isFull ? log.truncateFullyAndStartAt(end, nowMs) : log.truncateTo(end, nowMs),
     );
-    // If the disk is full and the log end has moved, only the leader epoch file is left to write, and
-    // `saveTruncation` retries that. Any other error can leave the log half truncated.
+    // If the disk is full and the log end has moved, only the leader epoch file is left to write,
+    // and `saveTruncation` retries that. Any other error can leave the log half truncated.
     if (!done.ok && !(isDiskFull(done) && log.logEndOffset !== oldEnd)) {
       replica.fail(done, "truncation");
       return false;
@@ -250,14 +258,17 @@ export class Follower {
     return true;
   }
 
-  /** While this is true, nothing may be appended, even if the replica has since become the leader. */
+  /**
+   * While this is true, nothing may be appended, even if the replica has since become the leader.
+   */
   get hasUnsavedTruncation(): boolean {
     return this.isTruncationUnsaved;
   }
 
   /**
-   * Rewrites the checkpoint files after a truncation, and returns false if that fails. With a recovery point
-   * past the log end, the next start would assume that new batches are already on disk.
+   * Rewrites the checkpoint files after a truncation, and returns false if that fails. With a
+   * recovery point past the log end, the next start would assume that new batches are already on
+   * disk.
    */
   *saveTruncation(): Routine<boolean> {
     const { log, out, directory } = this.replica;
@@ -272,8 +283,8 @@ export class Follower {
 }
 
 /**
- * Returns the offset to truncate to (Kafka's `getOffsetTruncationState`). If this log doesn't have the
- * leader's epoch either, the leader replies with an earlier one in the next round.
+ * Returns the offset to truncate to (Kafka's `getOffsetTruncationState`). If this log doesn't have
+ * the leader's epoch either, the leader replies with an earlier one in the next round.
  */
 function commonEnd(log: Log, theirs: EpochEnd): number {
   const ours = log.epochs.endOffsetFor(theirs.epoch, log.logEndOffset);
@@ -287,8 +298,8 @@ function positionOf(log: Log, endOffset = log.logEndOffset): LogPosition {
 }
 
 /**
- * Splits the leader's bytes into batches, or returns what is wrong with them. Offsets and epochs must not go
- * backward. Gaps are fine, because the leader's log may be compacted.
+ * Splits the leader's bytes into batches, or returns what is wrong with them. Offsets and epochs
+ * must not go backward. Gaps are fine, because the leader's log may be compacted.
  */
 function splitBatches(
   bytes: Uint8Array,

@@ -1,6 +1,6 @@
-// Commits what a leader has appended: tracks the followers' progress, advances the high watermark, and
-// acknowledges producers. It also proposes changes of the in-sync set to the controller (KIP-497, KIP-841,
-// KIP-903). The rules for that set are in leadership.ts.
+// Commits what a leader has appended: tracks the followers' progress, advances the high watermark,
+// and acknowledges producers. It also proposes changes of the in-sync set to the controller
+// (KIP-497, KIP-841, KIP-903). The rules for that set are in leadership.ts.
 //
 // A producer gets its response when the batch is:
 //
@@ -23,7 +23,9 @@ import { errorReplies } from "./messages.ts";
 import type { ArgsOf, HighWatermark, PartitionOutbox, Replica, ReplyOf } from "./replica.ts";
 import type { Watches } from "./watches.ts";
 
-/** The replicator retries until the controller replies. This timeout only covers a dead replicator. */
+/**
+ * The replicator retries until the controller replies. This timeout only covers a dead replicator.
+ */
 const PROPOSAL_TIMEOUT_MS = 30_000;
 const PROPOSAL_RETRY_MS = 500;
 
@@ -32,7 +34,9 @@ const definiteRejections: ReadonlySet<ErrorCode> = new Set([
   ErrorCode.OPERATION_NOT_ATTEMPTED,
   ErrorCode.INELIGIBLE_REPLICA,
 ]);
-/** The metadata has changed, or an earlier attempt succeeded. The next metadata image shows which. */
+/**
+ * The metadata has changed, or an earlier attempt succeeded. The next metadata image shows which.
+ */
 const resolvedByMetadata: ReadonlySet<ErrorCode> = new Set([
   ErrorCode.UNKNOWN_TOPIC_OR_PARTITION,
   ErrorCode.UNKNOWN_TOPIC_ID,
@@ -164,7 +168,10 @@ export class Leader {
 
   // ------------------------------------------------------------ DeleteRecords
 
-  /** Replies once every in-sync replica has deleted the records, so that no later leader restores them. */
+  /**
+   * Replies once every in-sync replica has deleted the records, so that no later leader restores
+   * them.
+   */
   awaitDeletion(leadership: Leadership, deletion: PendingDeletion): void {
     this.deletions.push(deletion);
     this.settleDeletions(leadership);
@@ -197,7 +204,7 @@ export class Leader {
     const { logEndOffset } = log;
     if (endOffset > logEndOffset) {
       const fields = { directory, brokerId, endOffset, logEndOffset };
-      return out.log("warn", "ignored a follower that says it has more than its leader", fields);
+      return out.log("warn", "ignored a follower whose log end is past the leader's", fields);
     }
     leadership.recordProgress(follower, { brokerEpoch, endOffset, logStartOffset }, logEndOffset);
     this.flusher.settle();
@@ -297,7 +304,9 @@ const SEARCHED_BATCHES_MAX = 16;
 /** Smaller batches are cheaper to read from the file, many at a time, unless there's only one. */
 const OWN_MESSAGE_BYTES_MIN = 64 * 1024;
 
-/** A batch above the high watermark. Batches without a waiting producer are merged into one entry. */
+/**
+ * A batch above the high watermark. Batches without a waiting producer are merged into one entry.
+ */
 type UncommittedBatch = {
   end: number;
   /** 0 for a duplicate. */
@@ -319,8 +328,8 @@ const noProducer = {
 } as const;
 
 /**
- * The producers that wait for a response. An `acks=-1` request stays in memory until it's answered, so
- * followers that keep up are served from its buffer instead of the file.
+ * The producers that wait for a response. An `acks=-1` request stays in memory until it's answered,
+ * so followers that keep up are served from its buffer instead of the file.
  */
 class Acknowledgements {
   private readonly out: PartitionOutbox;
@@ -364,7 +373,10 @@ class Acknowledgements {
     } else this.uncommitted.push({ end, bytes, ...noProducer });
   }
 
-  /** Only for use while all followers are in sync: then they have the batch before its buffer is reused. */
+  /**
+   * Only for use while all followers are in sync: then they have the batch before its buffer is
+   * reused.
+   */
   batchAt(offset: number): Uint8Array | undefined {
     const last = this.uncommitted.length - 1;
     for (let at = last; at >= 0 && at > last - SEARCHED_BATCHES_MAX; at--) {
@@ -386,7 +398,10 @@ class Acknowledgements {
     }
   }
 
-  /** Advances the high watermark to `end` and acknowledges the batches below it. Returns true if it moved. */
+  /**
+   * Advances the high watermark to `end` and acknowledges the batches below it. Returns true if it
+   * moved.
+   */
   committed(end: number, highWatermark: HighWatermark, areAllInSync: boolean): boolean {
     let moved = false;
     for (let batch = this.uncommitted[0]; batch !== undefined; batch = this.uncommitted[0]) {
@@ -433,7 +448,10 @@ class Acknowledgements {
 
 const REQUEST_BYTES_MAX = 64 * 1024 * 1024;
 
-/** Caps the request buffers that a worker's partitions hold, including those of clients that gave up. */
+/**
+ * Caps the request buffers that a worker's partitions hold, including those of clients that gave
+ * up.
+ */
 class RequestMemory {
   private static readonly byWorker = new WeakMap<Environment, RequestMemory>();
   private bytesLeft = REQUEST_BYTES_MAX;

@@ -1,16 +1,18 @@
-// A leader's view of its followers during one leader epoch, and the rules for the in-sync set (Kafka's
-// `Partition` and `Replica`; KIP-497, KIP-966). This class only decides; leader.ts acts on its decisions.
+// A leader's view of its followers during one leader epoch, and the rules for the in-sync set
+// (Kafka's `Partition` and `Replica`; KIP-497, KIP-966). This class only decides; leader.ts acts on
+// its decisions.
 //
-// The high watermark is the lowest log end in the in-sync set. While a proposal is pending, either set
-// could be the one in force, so the high watermark waits for the members of both.
+// The high watermark is the lowest log end in the in-sync set. While a proposal is pending, either
+// set could be the one in force, so the high watermark waits for the members of both.
 
 import type { Environment } from "../../runtime/actor.ts";
 import type { IsrMember } from "../replication/messages.ts";
 import type { LeaderRole, PartitionSettings } from "./messages.ts";
 
 /**
- * How long the high watermark waits for a follower that has almost caught up. Under steady load it would
- * never catch up otherwise. The limit keeps a follower that dies just then from stalling producers.
+ * How long the high watermark waits for a follower that has almost caught up. Under steady load it
+ * would never catch up otherwise. The limit keeps a follower that dies just then from stalling
+ * producers.
  */
 const JOINING_MS = 500;
 /** Pause before the high watermark waits for the same follower again. */
@@ -19,7 +21,10 @@ const WAIT_AGAIN_MS = 1_000;
 const ALIVE_MS = 2_000;
 /** A follower that was removed while silent starts with the backoff of this many rejections. */
 const SILENT_REJECTIONS = 3;
-/** Backoff before a rejected follower is proposed again. Doubles each time, unless the follower reports. */
+/**
+ * Backoff before a rejected follower is proposed again. Doubles each time, unless the follower
+ * reports.
+ */
 const PROPOSE_BACKOFF_MS = { min: 1_000, max: 30_000 };
 
 /** Offsets and the broker epoch are -1 until the follower's first report in this leader epoch. */
@@ -185,8 +190,8 @@ export class Leadership {
   }
 
   /**
-   * A follower that has reached the log end as of its previous report was caught up at that time (Kafka's
-   * `Replica.updateFetchStateOrThrow`).
+   * A follower that has reached the log end as of its previous report was caught up at that time
+   * (Kafka's `Replica.updateFetchStateOrThrow`).
    */
   recordProgress(follower: FollowerState, report: FollowerReport, logEnd: number): void {
     const nowMs = this.#clock.monotonicMs();
@@ -204,8 +209,8 @@ export class Leadership {
   }
 
   /**
-   * Returns the offset that the leader and every member have stored, or -1 if too few replicas are in sync
-   * for the high watermark to move (KIP-966).
+   * Returns the offset that the leader and every member have stored, or -1 if too few replicas are
+   * in sync for the high watermark to move (KIP-966).
    */
   highWatermark(storedEnd: number): number {
     if (this.#followers.length === 0) return storedEnd;
@@ -254,7 +259,9 @@ export class Leadership {
     return endOffset >= logEnd || this.#clock.monotonicMs() - caughtUpMs <= this.#lagTimeMaxMs;
   }
 
-  /** A follower that was rejected before is proposed alone, so that it can't get others rejected. */
+  /**
+   * A follower that was rejected before is proposed alone, so that it can't get others rejected.
+   */
   #joining(highWatermark: number): readonly FollowerState[] {
     const nowMs = this.#clock.monotonicMs();
     const candidates = this.#followers.filter(
@@ -268,8 +275,9 @@ export class Leadership {
   }
 
   /**
-   * A follower needs every acknowledged record to join. The high watermark alone doesn't prove that: until
-   * it reaches the start of this epoch, it may trail what the previous leader acknowledged.
+   * A follower needs every acknowledged record to join. The high watermark alone doesn't prove
+   * that: until it reaches the start of this epoch, it may trail what the previous leader
+   * acknowledged.
    */
   mayJoin({ endOffset }: FollowerState, highWatermark: number): boolean {
     return endOffset >= highWatermark && endOffset >= this.epochStart;
@@ -290,7 +298,10 @@ export class Leadership {
     return atMs;
   }
 
-  /** Adds broker epochs, so that a broker that has since lost its disk can't join (KIP-903). -1 skips the check. */
+  /**
+   * Adds broker epochs, so that a broker that has since lost its disk can't join (KIP-903). -1
+   * skips the check.
+   */
   withBrokerEpochs(isr: readonly number[]): IsrMember[] {
     return isr.map((brokerId) => ({
       brokerId,
@@ -306,8 +317,9 @@ function backoffEndMs({ rejections, rejectedMs }: FollowerState): number {
 }
 
 /**
- * Proposes a removed follower again after a backoff. If it's dead, proposing it at once would stall the high
- * watermark. But waiting for its next report could take forever: it may have reported already.
+ * Proposes a removed follower again after a backoff. If it's dead, proposing it at once would stall
+ * the high watermark. But waiting for its next report could take forever: it may have reported
+ * already.
  */
 function markRemoved(follower: FollowerState, nowMs: number): void {
   follower.caughtUpMs = -Infinity;

@@ -1,8 +1,9 @@
-// Takes a partition through its life: opening the log, changing roles, failing, closing and removal. These are
-// the steps that involve every part of the actor.
+// Takes a partition through its life: opening the log, changing roles, failing, closing and
+// removal. These are the steps that involve every part of the actor.
 //
-// An old role ends at once, so that waiting clients move to the new leader. The new role starts in the write
-// queue, after earlier writes: only then is it known where an epoch starts, or where a follower fetches from.
+// An old role ends at once, so that waiting clients move to the new leader. The new role starts in
+// the write queue, after earlier writes: only then is it known where an epoch starts, or where a
+// follower fetches from.
 
 import type { Fault, Outcome } from "../../../protocol/src/base/outcome.ts";
 import { failure, FaultRaised, success } from "../../../protocol/src/base/outcome.ts";
@@ -216,7 +217,8 @@ export class Lifecycle {
     const message = "partition rejects writes until the node restarts: a disk operation failed";
     out.log("error", message, { directory, during, fault, detail, durableEnd: flusher.durableEnd });
     out.stopTimer("flush");
-    // Otherwise the leader would keep adding this replica back to the in-sync set while the log is idle.
+    // Otherwise the leader would keep adding this replica back to the in-sync set while the log is
+    // idle.
     follower.stop();
     out.run(markSuspectTail(directory));
     replica.reportDeviceFault(error);
@@ -226,7 +228,10 @@ export class Lifecycle {
 
   // ------------------------------------------------------------ closing and removing
 
-  /** Returns the offsets for the checkpoint files. Without a log, those are the ones read at startup. */
+  /**
+   * Returns the offsets for the checkpoint files. Without a log, those are the ones read at
+   * startup.
+   */
   checkpoint(): PartitionCheckpoint {
     const { replica } = this.parts;
     const { hasLog, settings } = replica;
@@ -300,8 +305,8 @@ const RETIRE_RETRY_MS = 100;
 const RETIRE_TIMEOUT_MS = 30_000;
 
 /**
- * Creates or recovers the log. If its directory belongs to a deleted topic with the same name, waits for that
- * topic's worker to move it away.
+ * Creates or recovers the log. If its directory belongs to a deleted topic with the same name,
+ * waits for that topic's worker to move it away.
  */
 function* openLog(replica: Replica, isRetry: boolean): Routine<Log> {
   for (let attempts = 1; ; attempts++) {
@@ -346,8 +351,8 @@ function* createOrRecover(replica: Replica, isRetry: boolean): Routine<Log> {
     log = opened.log;
     logRecovery(replica, opened.report);
   }
-  // Sync recovered batches before consumers can read them. The recovery point moves later: that takes three
-  // more syncs, and a thousand logs may be opening at once.
+  // Sync recovered batches before consumers can read them. The recovery point moves later: that
+  // takes three more syncs, and a thousand logs may be opening at once.
   if (log.recoveryPoint < log.logEndOffset) yield* log.syncSegments();
   return log;
 }

@@ -377,7 +377,10 @@ export type PartitionProtocol = {
 const noRecords = new Uint8Array(0);
 const noPosition = { endOffset: -1, lastEpoch: -1, logStartOffset: -1 };
 
-/** Builds the error reply for each call. The other fields have the values that Kafka returns with an error. */
+/**
+ * Builds the error reply for each call. The other fields have the values that Kafka returns with an
+ * error.
+ */
 export const errorReplies = {
   produce: (errorCode, errorMessage: string | null = null): ProduceReply => ({
     errorCode,

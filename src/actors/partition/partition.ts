@@ -1,9 +1,9 @@
-// The partition actor: this node's replica of one partition, and the only code that touches its log. This file
-// wires the parts together and routes each message to one of them.
+// The partition actor: this node's replica of one partition, and the only code that touches its
+// log. This file wires the parts together and routes each message to one of them.
 //
 // Each part is a class that owns its state, and only uses parts above it in this list:
 //
-//   replica.ts       the log, role, high watermark and health; leadership.ts has the followers' progress
+//   replica.ts       the log, role, high watermark and health; leadership.ts tracks followers
 //   flusher.ts       syncs, flush policies, the recovery point
 //   watches.ts       wake-ups for parked fetches and replicators
 //   leader.ts        acknowledgements, advancing the high watermark, proposals for the in-sync set
@@ -15,7 +15,8 @@
 //   fetch.ts         fetches and offset lookups
 //   lifecycle.ts     opening, role changes, failure, closing
 //
-// Two callbacks go the other way, both set up in the constructor: the disk has failed, and more is stored.
+// Two callbacks go the other way, both set up in the constructor: the disk has failed, and more is
+// stored.
 
 import { failure, success } from "../../../protocol/src/base/outcome.ts";
 import { ErrorCode } from "../../../protocol/src/kafka/error-codes.ts";

@@ -1,6 +1,6 @@
-// Appends to a leader's log: producers' batches and transaction markers. In the write queue, a batch is
-// validated, checked against its producer's sequence, stamped in place with its offset and leader epoch, and
-// written. leader.ts acknowledges it.
+// Appends to a leader's log: producers' batches and transaction markers. In the write queue, a
+// batch is validated, checked against its producer's sequence, stamped in place with its offset and
+// leader epoch, and written. leader.ts acknowledges it.
 //
 // Hot path.
 
@@ -28,11 +28,17 @@ import { errorReplies } from "./messages.ts";
 import type { ArgsOf, Replica, ReplyOf } from "./replica.ts";
 import type { Transactions, Verification } from "./transactions.ts";
 
-/** Front doors limit the bytes of waiting requests. This limits the small ones that pile up behind a stuck disk. */
+/**
+ * Front doors limit the bytes of waiting requests. This limits the small ones that pile up behind a
+ * stuck disk.
+ */
 const QUEUED_MAX = 10_000;
 const ACKS_ALL = -1;
 
-/** Kafka returns the log start offset with every error but these (`ReplicaManager.appendRecordsToLocalLog`). */
+/**
+ * Kafka returns the log start offset with every error but these
+ * (`ReplicaManager.appendRecordsToLocalLog`).
+ */
 const errorsWithoutLogStart: ReadonlySet<ErrorCode> = new Set([
   ErrorCode.CORRUPT_MESSAGE,
   ErrorCode.MESSAGE_TOO_LARGE,
@@ -181,7 +187,10 @@ export class Appender {
 
   // ------------------------------------------------------------ transaction markers
 
-  /** Appends a commit or abort marker, like a batch with `acks=all` (`KafkaApis.handleWriteTxnMarkersRequest`). */
+  /**
+   * Appends a commit or abort marker, like a batch with `acks=all`
+   * (`KafkaApis.handleWriteTxnMarkersRequest`).
+   */
   endTransaction(marker: Marker, replyTo: ReplyOf<"endTransaction">): void {
     if (this.isHandingOver) {
       return this.replica.out.reply(replyTo, { errorCode: ErrorCode.NOT_LEADER_OR_FOLLOWER });
@@ -286,8 +295,9 @@ export class Appender {
   }
 
   /**
-   * When the disk hangs, the controller moves leadership to another in-sync replica, but this node may be unable to
-   * store that change. Writers are rejected right away, including one whose batch may still be written.
+   * When the disk hangs, the controller moves leadership to another in-sync replica, but this node
+   * may be unable to store that change. Writers are rejected right away, including one whose batch
+   * may still be written.
    */
   setDiskHung(isHung: boolean): void {
     this.isDiskHung = isHung;
@@ -339,7 +349,9 @@ export class Appender {
   }
 }
 
-/** A batch from another worker has its own buffer, which can be reused once the batch is written. */
+/**
+ * A batch from another worker has its own buffer, which can be reused once the batch is written.
+ */
 function* thenRecycle(append: Routine<void>, batch: Uint8Array): Routine<void> {
   yield* append;
   yield* adopt(batch);

@@ -1,5 +1,5 @@
-// This node's copy of a partition: its log, role, high watermark and health. Every other part of the
-// partition actor reads these, and changes them only through the methods here.
+// This node's copy of a partition: its log, role, high watermark and health. Every other part of
+// the partition actor reads these, and changes them only through the methods here.
 
 import type { Fault, FaultCode, Outcome } from "../../../protocol/src/base/outcome.ts";
 import { ErrorCode } from "../../../protocol/src/kafka/error-codes.ts";
@@ -40,8 +40,9 @@ export type ArgsOf<K extends keyof Self> = Self[K]["args"];
 export type ReplyOf<K extends keyof PartitionProtocol> = ReplyTo<PartitionProtocol[K]["reply"]>;
 
 /**
- * `failed` means that the log couldn't be opened. A disk error after that leaves the replica `open` with
- * a `fault`: it serves the records that are known to be on disk, and takes no writes until the next start.
+ * `failed` means that the log couldn't be opened. A disk error after that leaves the replica `open`
+ * with a `fault`: it serves the records that are known to be on disk, and takes no writes until the
+ * next start.
  */
 export type Phase = "opening" | "open" | "failed" | "closed" | "removed";
 
@@ -199,7 +200,9 @@ export class Replica {
     return this.#leadership === undefined ? ErrorCode.NOT_LEADER_OR_FOLLOWER : ErrorCode.NONE;
   }
 
-  /** A request that names a leader epoch must name the current one (KIP-320). -1 skips the check. */
+  /**
+   * A request that names a leader epoch must name the current one (KIP-320). -1 skips the check.
+   */
   leaderEpochError(requested: number): ErrorCode {
     if (requested === -1 || requested === this.leaderEpoch) return ErrorCode.NONE;
     return requested < this.leaderEpoch
@@ -228,7 +231,10 @@ export class Replica {
     this.#onFailure(fault, during);
   }
 
-  /** Fails the replica, unless the disk is only full: then the batch is rolled back and the next may fit. */
+  /**
+   * Fails the replica, unless the disk is only full: then the batch is rolled back and the next may
+   * fit.
+   */
   appendFailed(fault: Fault, diskFullMessage: string): void {
     if (!isDiskFull(fault)) return this.fail(fault, "append");
     this.reportDiskFull();
@@ -275,7 +281,10 @@ export class Replica {
   }
 }
 
-/** Errors that a bad request or one damaged file can't explain. EINVAL also covers unknown error codes. */
+/**
+ * Errors that a bad request or one damaged file can't explain. EINVAL also covers unknown error
+ * codes.
+ */
 const deviceFaults: ReadonlySet<FaultCode> = new Set([
   "EIO",
   "EROFS",
@@ -285,8 +294,8 @@ const deviceFaults: ReadonlySet<FaultCode> = new Set([
 ]);
 
 /**
- * A full disk is the only error that a partition retries. The runtime retries other transient errors,
- * such as running out of file descriptors, before an actor sees them.
+ * A full disk is the only error that a partition retries. The runtime retries other transient
+ * errors, such as running out of file descriptors, before an actor sees them.
  */
 export function isDiskFull({ fault }: Fault): boolean {
   return fault === "ENOSPC";
@@ -298,9 +307,9 @@ const MARKS_MAX = 64;
 type Mark = { readonly end: number; readonly bytes: number };
 
 /**
- * The offset up to which consumers may read, with a running byte count for the `min.bytes` of parked
- * fetches. The bytes since an offset are exact for recent offsets and overestimated for old ones, so a
- * fetch may wake up early but never late.
+ * The offset up to which consumers may read, with a running byte count for the `min.bytes` of
+ * parked fetches. The bytes since an offset are exact for recent offsets and overestimated for old
+ * ones, so a fetch may wake up early but never late.
  */
 export class HighWatermark {
   private marks: Mark[];

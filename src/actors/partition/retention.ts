@@ -1,5 +1,5 @@
-// Deletes old data: segments past their retention, records that DeleteRecords names, and the state of idle
-// producers. A deleted segment is renamed at once and unlinked later.
+// Deletes old data: segments past their retention, records that DeleteRecords names, and the state
+// of idle producers. A deleted segment is renamed at once and unlinked later.
 
 import { ErrorCode } from "../../../protocol/src/kafka/error-codes.ts";
 import type { Routine } from "../../runtime/routine.ts";
@@ -10,9 +10,14 @@ import { errorReplies } from "./messages.ts";
 import type { ArgsOf, Replica, ReplyOf } from "./replica.ts";
 import type { Watches } from "./watches.ts";
 
-/** Unlink times are wall-clock times, but timers are monotonic. This avoids a tight loop if they drift. */
+/**
+ * Unlink times are wall-clock times, but timers are monotonic. This avoids a tight loop if they
+ * drift.
+ */
 const UNLINK_DELAY_MS_MIN = 1_000;
-/** A check may read index files, so the checks of thousands of partitions are spread over this time. */
+/**
+ * A check may read index files, so the checks of thousands of partitions are spread over this time.
+ */
 const ROUND_MS_MAX = 5_000;
 
 export class Retention {
@@ -42,7 +47,10 @@ export class Retention {
 
   // ------------------------------------------------------------ retention by time and size
 
-  /** The node checks all partitions in one round. A new partition waits for the next round, as in Kafka. */
+  /**
+   * The node checks all partitions in one round. A new partition waits for the next round, as in
+   * Kafka.
+   */
   private startCheckTimer(): void {
     const { environment, out, settings } = this.replica;
     const { firstMs, intervalMs } = settings.retentionChecks;
@@ -137,8 +145,9 @@ export class Retention {
   }
 
   /**
-   * Only the checkpoint file records a log start inside a segment, so it's written before the client gets a
-   * response. Otherwise a crash would bring the records back. On failure, the client's retry writes it again.
+   * Only the checkpoint file records a log start inside a segment, so it's written before the
+   * client gets a response. Otherwise a crash would bring the records back. On failure, the
+   * client's retry writes it again.
    */
   private *saveLogStart(): Routine<ErrorCode> {
     const saved = yield* this.flusher.writeCheckpoints();

@@ -1,11 +1,11 @@
 // A leader's checks on transactions (KIP-890, KIP-664).
 //
-// Before the first batch of a transaction is appended, the coordinator must confirm that the partition is part
-// of it. After that, the log itself shows the transaction as open. The coordinator is asked outside the write
-// queue, so that other producers don't wait for it.
+// Before the first batch of a transaction is appended, the coordinator must confirm that the
+// partition is part of it. After that, the log itself shows the transaction as open. The
+// coordinator is asked outside the write queue, so that other producers don't wait for it.
 //
-// A transaction that no coordinator knows would block `read_committed` consumers forever, so the leader
-// aborts it. That happens with logs that another cluster wrote, for example.
+// A transaction that no coordinator knows would block `read_committed` consumers forever, so the
+// leader aborts it. That happens with logs that another cluster wrote, for example.
 
 import { describeError, ErrorCode } from "../../../protocol/src/kafka/error-codes.ts";
 import {
@@ -39,8 +39,9 @@ const KNOWS_ABORTABLE_FROM_VERSION = 11;
 const HAS_OWN_EPOCH_FROM_VERSION = 12;
 
 /**
- * The coordinator's confirmation for one producer epoch (Kafka's `VerificationStateEntry`). A batch carries
- * this object through the write queue, so that a later confirmation can't validate an earlier batch.
+ * The coordinator's confirmation for one producer epoch (Kafka's `VerificationStateEntry`). A batch
+ * carries this object through the write queue, so that a later confirmation can't validate an
+ * earlier batch.
  */
 type VerificationState = {
   readonly producerId: number;
@@ -81,7 +82,10 @@ export class Transactions {
 
   // ------------------------------------------------------------ before a batch is queued
 
-  /** Calls `accept` once the batch's transaction is known to include this partition, or else `reject`. */
+  /**
+   * Calls `accept` once the batch's transaction is known to include this partition, or else
+   * `reject`.
+   */
   verify(
     { batch, produceVersion }: ArgsOf<"produce">,
     transaction: TransactionOfBatch,
@@ -205,8 +209,8 @@ export class Transactions {
   }
 
   /**
-   * Invalidates the producer's verifications. From transaction version 2 on, a marker with a verification's own
-   * epoch ends the previous transaction, so that verification stays valid.
+   * Invalidates the producer's verifications. From transaction version 2 on, a marker with a
+   * verification's own epoch ends the previous transaction, so that verification stays valid.
    */
   beforeMarker({ producerId, producerEpoch, transactionVersion }: TransactionMarker): void {
     for (const verification of this.byProducer.get(producerId) ?? []) {
@@ -281,7 +285,8 @@ export class Transactions {
       isCommit: false,
       transactionVersion: 0,
     };
-    // Go through the link, so that a group coordinator that stores offsets in this partition sees the marker.
+    // Go through the link, so that a group coordinator that stores offsets in this partition sees
+    // the marker.
     const args = { marker, partitions: [{ topicName, index }] };
     const written = yield* ask(link, "writeMarkers", args, LINK_TIMEOUT_MS);
     if (!written.ok || written.value.errorCodes[0] !== ErrorCode.NONE) return;
@@ -291,8 +296,8 @@ export class Transactions {
 }
 
 /**
- * Translates a coordinator's error as Kafka does (`ReplicaManager`, `AddPartitionsToTxnManager`), because older
- * clients treat some retriable errors as fatal.
+ * Translates a coordinator's error as Kafka does (`ReplicaManager`, `AddPartitionsToTxnManager`),
+ * because older clients treat some retriable errors as fatal.
  */
 function errorForClient(errorCode: ErrorCode, produceVersion: number): [ErrorCode, string | null] {
   switch (errorCode) {

@@ -1,7 +1,9 @@
-// Notifies front doors and replicators when a leader has more for them to read. Changes are batched: the
-// first one schedules a `watchesDue` turn, which also reports everything that has changed by then.
+// Notifies front doors and replicators when a leader has more for them to read. Changes are
+// batched: the first one schedules a `watchesDue` turn, which also reports everything that has
+// changed by then.
 //
-// No wake-up is lost. A new watch is checked at once, and each watch remembers what it last reported.
+// No wake-up is lost. A new watch is checked at once, and each watch remembers what it last
+// reported.
 
 import { ErrorCode } from "../../../protocol/src/kafka/error-codes.ts";
 import type { ActorRef, Outbox, Protocol } from "../../runtime/actor.ts";
@@ -69,8 +71,8 @@ type ConsumerWatch = WatchKey & {
 /**
  * One watch per front door and isolation level, shared by all of its parked fetches.
  *
- * A `read_committed` watch is also notified when the high watermark moves behind an open transaction. That
- * wakes no fetch, but keeps the high watermark in the next response current.
+ * A `read_committed` watch is also notified when the high watermark moves behind an open
+ * transaction. That wakes no fetch, but keeps the high watermark in the next response current.
  */
 export class ConsumerWatches {
   private readonly out: Out;

@@ -101,7 +101,7 @@ test("an internal topic uses its own flush policy and ignores the node's", () =>
   assert.equal(policy("os"), "os");
   assert.equal(policy("auto"), "auto");
   assert.equal(policy("auto", [1]), "group");
-  assert.equal(policy("whenever"), "group", "what today's rules refuse counts as unset");
+  assert.equal(policy("whenever"), "group", "an invalid value is treated as unset");
 });
 
 test("runs a group coordinator only while its partition leads", () => {
@@ -151,8 +151,8 @@ test("returns the leaders of partitions, and null for unknown ones", () => {
     return it.harness.ask(brokerRef(0), "locate", { partitions }).value.places;
   };
   // No metadata has arrived yet.
-  const nobody = { topicId: "", leaderId: -1 };
-  assert.deepEqual(asked(), [nobody, nobody]);
+  const noLeader = { topicId: "", leaderId: -1 };
+  assert.deepEqual(asked(), [noLeader, noLeader]);
   it.replaceImage(topic(ORDERS, "orders"), partition(ORDERS, 0, { replicas, leader: 3 }));
   it.answerAll();
   assert.deepEqual(asked(), [{ topicId: ORDERS, leaderId: 3 }, null]);
@@ -186,7 +186,7 @@ test("sends broker changes to the replicator and the transaction link before the
   });
   it.replaceImage(broker(1, 5));
   it.answerAll();
-  assert.equal(it.heard("brokersKnown").length, 0, "there is nobody else");
+  assert.equal(it.heard("brokersKnown").length, 0, "there are no other brokers");
   it.change(broker(2, 7));
   it.answerAll();
   const heard = it.harness.take("brokersKnown");
@@ -208,7 +208,7 @@ test("sends broker changes to the replicator and the transaction link before the
   );
   it.change(topic(ORDERS, "orders"));
   it.answerAll();
-  assert.equal(it.heard("brokersKnown").length, 0, "nothing has changed for it");
+  assert.equal(it.heard("brokersKnown").length, 0, "the brokers haven't changed");
 });
 
 test("doesn't report a replica that is still being added as behind", () => {

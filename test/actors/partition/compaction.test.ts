@@ -315,7 +315,7 @@ test("marks a damaged log as uncleanable, logs that once, and keeps serving it",
   assert.ok(!through(stage, askToCompact(stage)).ok);
   const told = stage.harness.logged.filter(
     ({ event }) =>
-      event === "log compaction failed, and is off for this partition until the node restarts",
+      event === "log compaction failed and is disabled for this partition until the node restarts",
   );
   assert.equal(told.length, 1);
   assert.equal(put(stage, "a", "5"), 4);

@@ -361,7 +361,7 @@ describe("gofka.flush.policy=auto", () => {
     assert.equal(syncs(set), 0);
     const waiting = set.produce(["b"]);
     set.setIsr([1]);
-    assert.equal(syncs(set), 1, "what only others had is on its way to our disk");
+    assert.equal(syncs(set), 1, "the lone leader syncs what its followers held");
     const alone = set.produce(["c"]);
     assert.deepEqual([waiting.answered, alone.answered], [false, false]);
     set.node(1).release(1);

@@ -249,5 +249,5 @@ test("advances and checkpoints the recovery point when a segment rolls", () => {
   stage.produced(["c", "d"]);
   assert.equal(stage.harness.unanswered("writeCheckpoints").length, 1);
   const { recoveryPoint } = stage.harness.ask(partition, "checkpoint", {}).value;
-  assert.ok(recoveryPoint >= 2, `at ${recoveryPoint}, within the segment that is full`);
+  assert.ok(recoveryPoint >= 2, `at ${recoveryPoint}, within the rolled segment`);
 });

@@ -41,35 +41,29 @@ describe("appending on a follower", () => {
 
   const refusals: [string, number, Uint8Array, Partial<typeof marks>, ErrorCode][] = [
     [
-      "a run that does not begin where the log ends",
+      "batches that don't start at the log end",
       3,
       stored(["x"], 3),
       {},
       ErrorCode.OFFSET_OUT_OF_RANGE,
     ],
-    ["one that it has already", 0, stored(["a"], 0), {}, ErrorCode.OFFSET_OUT_OF_RANGE],
+    ["batches that it already has", 0, stored(["a"], 0), {}, ErrorCode.OFFSET_OUT_OF_RANGE],
     [
-      "one of an epoch that is over",
+      "a message from an old epoch",
       1,
       stored(["x"], 1),
       { leaderEpoch: -2 },
       ErrorCode.FENCED_LEADER_EPOCH,
     ],
     [
-      "one of an epoch that it has not heard of",
+      "a message from an unknown epoch",
       1,
       stored(["x"], 1),
       { leaderEpoch: 4 },
       ErrorCode.UNKNOWN_LEADER_EPOCH,
     ],
     ["a batch before the end of the log", 1, stored(["x"], 0), {}, ErrorCode.CORRUPT_MESSAGE],
-    [
-      "a batch of an epoch that is still to come",
-      1,
-      stored(["x"], 1, 7),
-      {},
-      ErrorCode.CORRUPT_MESSAGE,
-    ],
+    ["a batch from a future epoch", 1, stored(["x"], 1, 7), {}, ErrorCode.CORRUPT_MESSAGE],
     ["half a batch", 1, stored(["x"], 1).subarray(0, -5), {}, ErrorCode.CORRUPT_MESSAGE],
     ["no batch", 1, new Uint8Array(100), {}, ErrorCode.CORRUPT_MESSAGE],
   ];
@@ -80,7 +74,7 @@ describe("appending on a follower", () => {
       const before = set.bytesOf(2);
       assert.equal(send(set, from, batches, more).value.errorCode, errorCode);
       assert.deepEqual(set.bytesOf(2), before);
-      assert.equal(send(set, 1, stored(["b"], 1)).value.errorCode, 0, "it goes on");
+      assert.equal(send(set, 1, stored(["b"], 1)).value.errorCode, 0, "replication continues");
     });
   }
 
@@ -136,8 +130,8 @@ describe("a follower's reply", () => {
 
 describe("a follower with a damaged batch", () => {
   for (const [what, recoveryPoint] of [
-    ["lost by a power cut", 0],
-    ["that has gone bad on disk", 4],
+    ["lost in a power failure", 0],
+    ["corrupted on disk", 4],
   ] as const) {
     test(`fetches everything again from a batch ${what}`, () => {
       const set = new ReplicaSet();
@@ -153,7 +147,7 @@ describe("a follower with a damaged batch", () => {
       set.start(2, { recoveryPoint });
       assert.equal(set.positionOf(2).endOffset, 1);
       const told = set.node(2).take("replicaFailed").length;
-      assert.equal(told, recoveryPoint === 0 ? 0 : 1, "it may have been eligible until now");
+      assert.equal(told, recoveryPoint === 0 ? 0 : 1, "it must give up its eligibility");
       set.copyAll();
       set.assertSameLogs(1, 2, 3);
       assert.deepEqual(new Set(set.isr), new Set([1, 2, 3]));

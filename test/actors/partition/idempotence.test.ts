@@ -29,7 +29,7 @@ const tables: readonly (readonly [why: string, steps: readonly Step[]])[] = [
     ],
   ],
   [
-    "each of the last five batches sent again has its first offset",
+    "a retry of any of the last five batches returns its original offset",
     [
       [[1, 0, 0, 1], 0],
       [[1, 0, 1, 2], 1],
@@ -45,7 +45,7 @@ const tables: readonly (readonly [why: string, steps: readonly Step[]])[] = [
     ],
   ],
   [
-    "a gap, a step back, another length",
+    "rejects a gap, a step back, or a different length",
     [
       [[1, 0, 0, 1], 0],
       [[1, 0, 2, 1], -OUT_OF_ORDER],
@@ -55,7 +55,7 @@ const tables: readonly (readonly [why: string, steps: readonly Step[]])[] = [
     ],
   ],
   [
-    "a new epoch begins at 0, an old one is over",
+    "a new epoch starts at 0, and fences the old one",
     [
       [[1, 0, 0, 1], 0],
       [[1, 1, 1, 1], -OUT_OF_ORDER],
@@ -66,7 +66,7 @@ const tables: readonly (readonly [why: string, steps: readonly Step[]])[] = [
     ],
   ],
   [
-    "a producer that we do not know may begin anywhere",
+    "an unknown producer may start at any sequence",
     [
       [[9, 4, 77, 1], 0],
       [[9, 4, 78, 1], 1],
@@ -84,7 +84,7 @@ const tables: readonly (readonly [why: string, steps: readonly Step[]])[] = [
     ],
   ],
   [
-    "producers do not mind each other",
+    "producers are independent",
     [
       [[1, 0, 0, 1], 0],
       [[2, 0, 0, 1], 1],

@@ -59,7 +59,7 @@ describe("joining the in-sync set", () => {
     set.copy(2);
     assert.equal(produced.answered, false, "node 3 may be in sync already");
     set.refuseProposal(ErrorCode.INELIGIBLE_REPLICA);
-    assert.equal(produced.answered, true, "it certainly is not");
+    assert.equal(produced.answered, true, "node 3 is known to be out of sync");
   });
 
   test("reports a rejected proposal to the broker", () => {
@@ -110,7 +110,7 @@ describe("joining the in-sync set", () => {
     set.copy(2);
     assert.equal(produced.answered, false);
     set.advance(500);
-    assert.deepEqual(proposed(set), [[1, 2, 3]], "the same again");
+    assert.deepEqual(proposed(set), [[1, 2, 3]], "the proposal is repeated");
     set.refuseProposal(ErrorCode.INVALID_UPDATE_VERSION);
     assert.equal(produced.answered, false, "the first may have been granted");
     set.setIsr([1, 2]);
@@ -132,7 +132,7 @@ describe("joining the in-sync set", () => {
     const produced = set.produce(["d"]);
     assert.equal(produced.answered, false);
     set.advance(500);
-    assert.equal(produced.answered, true, "it has not come");
+    assert.equal(produced.answered, true, "the follower didn't catch up in time");
   });
 });
 
@@ -145,7 +145,7 @@ describe("leaving the in-sync set", () => {
     assert.deepEqual(proposed(set), []);
     set.advance(LAG_MS / 2 + 1);
     assert.deepEqual(proposed(set), [[1, 2]]);
-    assert.equal(produced.answered, false, "until it is decided it counts");
+    assert.equal(produced.answered, false, "the follower is a member until the controller decides");
     set.answerProposal();
     assert.equal(produced.answered, true);
   });
@@ -179,7 +179,7 @@ describe("leaving the in-sync set", () => {
     set.copyAll();
     set.advance(10_000);
     set.setIsr([1, 2]);
-    assert.deepEqual(proposed(set), [], "nothing has been heard of it since");
+    assert.deepEqual(proposed(set), [], "the follower hasn't reported since");
     assert.equal(set.followsOf(3), 2);
     set.copy(3);
     assert.deepEqual(proposed(set), [[1, 2, 3]]);
@@ -230,7 +230,7 @@ describe("min.insync.replicas", () => {
     assert.equal(produced.value.errorCode, ErrorCode.NOT_ENOUGH_REPLICAS_AFTER_APPEND);
     assert.equal(set.highWatermark, 0);
     set.copyAll();
-    assert.equal(set.highWatermark, 1, "it was written all the same");
+    assert.equal(set.highWatermark, 1, "the batch was written anyway");
   });
 
   test("keeps a coordinator waiting, because its records may still be committed", () => {

@@ -151,9 +151,9 @@ test("returns the end offset of a leader epoch", () => {
     const reply = stage.harness.ask(partition, "offsetForLeaderEpoch", args).value;
     return [reply.leaderEpoch, reply.endOffset];
   };
-  assert.deepEqual(endOf(1), [1, 0], "before all we know: where the first one starts");
+  assert.deepEqual(endOf(1), [1, 0], "an epoch before the first ends where the first starts");
   assert.deepEqual(endOf(2), [2, 2]);
-  assert.deepEqual(endOf(4), [2, 2], "never was: the one before it");
+  assert.deepEqual(endOf(4), [2, 2], "an unknown epoch falls back to the previous one");
   assert.deepEqual(endOf(5), [5, 3]);
   assert.deepEqual(endOf(6), [6, 3], "the current one ends where the log does");
   assert.deepEqual(endOf(7), [-1, -1]);

@@ -99,7 +99,7 @@ const refusedBatches: readonly Refused[] = [
     error: ErrorCode.INVALID_RECORD,
   },
   {
-    why: "a count that lies",
+    why: "a wrong record count",
     batch: spoiled((batch) => writeInt32(batch, 57, 3)),
     error: ErrorCode.INVALID_RECORD,
   },
@@ -145,7 +145,7 @@ const refusedBatches: readonly Refused[] = [
     recordErrors: [0],
   },
   {
-    why: "a timestamp too long ago",
+    why: "a timestamp too far in the past",
     batch: () => buildBatch([record("a"), record("b", { timestampMs: NOW_MS - 5_000 })]),
     config: { "message.timestamp.before.max.ms": "1000" },
     error: ErrorCode.INVALID_TIMESTAMP,
@@ -159,7 +159,7 @@ const refusedBatches: readonly Refused[] = [
     recordErrors: [0],
   },
   {
-    why: "a transaction that nobody has begun",
+    why: "a transactional batch outside a transaction",
     batch: () =>
       batchOf(["a"], { producerId: 7, producerEpoch: 0, baseSequence: 0, transactional: true }),
     error: ErrorCode.INVALID_TXN_STATE,

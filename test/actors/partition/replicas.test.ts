@@ -75,6 +75,6 @@ test("marks the request's buffer as in use if a follower that left the in-sync s
   assert.notEqual(
     set.take(3).reply.records.buffer,
     next.buffer,
-    "from the log, as long as that is so",
+    "read from the log while a follower is out of sync",
   );
 });

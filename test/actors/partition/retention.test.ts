@@ -152,7 +152,7 @@ test("a full partition rejects records until retention has made room", () => {
   const { errorCode, errorMessage } = batch();
   assert.equal(errorCode, ErrorCode.KAFKA_STORAGE_ERROR);
   assert.match(errorMessage!, /gofka\.partition\.bytes\.max/);
-  assert.equal(stage.fetch(0).highWatermark, 6, "it can be read meanwhile");
+  assert.equal(stage.fetch(0).highWatermark, 6, "reads still work");
   const warnings = stage.harness.logged.filter(({ event }) => event.includes("bytes.max"));
   assert.equal(warnings.length, 1);
   stage.harness.advance(2 * HOUR_MS);

@@ -59,8 +59,8 @@ test("batches the proposals that arrive while a request is in flight", () => {
 test("retries while there is no active controller", () => {
   const { harness, propose } = setUp();
   const { asked } = propose(0);
-  const nobody = { errorCode: ErrorCode.NOT_CONTROLLER, errorMessage: null, partitions: [] };
-  harness.answer("alterPartition", nobody);
+  const noLeader = { errorCode: ErrorCode.NOT_CONTROLLER, errorMessage: null, partitions: [] };
+  harness.answer("alterPartition", noLeader);
   assert.equal(asked.answered, false);
   harness.advance(100);
   harness.answer("alterPartition", { errorCode: 0, partitions: [outcome(9)] });

@@ -117,7 +117,7 @@ export class ReplicaWorld {
     const upTo = ({ batches }: ModelPartition): string[] =>
       batches.filter(({ base, end }) => base >= from && end <= endOffset).map(({ id }) => id);
     assert.ok(theirs.endOffset >= endOffset, `${key}: node ${args.brokerId} says ${endOffset}`);
-    assert.deepEqual(upTo(theirs), upTo(ours), `${key}: other records up to ${endOffset}`);
+    assert.deepEqual(upTo(theirs), upTo(ours), `${key}: different records before ${endOffset}`);
   }
 
   // ------------------------------------------------------------ streams
@@ -266,7 +266,8 @@ export class ReplicaWorld {
   }
 
   settle(stepsMax = 100_000): void {
-    for (let steps = 0; this.step(); steps++) assert.ok(steps < stepsMax, "it never comes to rest");
+    for (let steps = 0; this.step(); steps++)
+      assert.ok(steps < stepsMax, "the world never settles");
   }
 }
 

@@ -1,8 +1,9 @@
-// The follower half of a replicator. For each follower on this worker, it subscribes to the leader from the log end
-// on, passes the records to the partition, and acknowledges them once they're stored.
+// The follower half of a replicator. For each follower on this worker, it subscribes to the leader
+// from the log end on, passes the records to the partition, and acknowledges them once they're
+// stored.
 //
-// Nothing is retransmitted within a subscription. If a stream breaks, a call fails or records don't line up, the
-// subscription ends, and a new one starts from the log end.
+// Nothing is retransmitted within a subscription. If a stream breaks, a call fails or records don't
+// line up, the subscription ends, and a new one starts from the log end.
 
 import { joined } from "../../../../protocol/src/base/bytes.ts";
 import { MinHeap } from "../../../../protocol/src/base/heap.ts";
@@ -74,7 +75,8 @@ class Followed {
   }
 
   updatePosition({ endOffset, lastEpoch, logStartOffset }: FollowerReply): void {
-    // The partition has stopped following in this epoch, and will send `follow` or `unfollow` itself.
+    // The partition has stopped following in this epoch, and will send `follow` or `unfollow`
+    // itself.
     if (endOffset < 0) return;
     this.endOffset = endOffset;
     this.lastEpoch = lastEpoch;
@@ -266,7 +268,10 @@ export class FollowerHalf {
     }
   }
 
-  /** Restarts every subscription on the stream, because the message could have been meant for any of them. */
+  /**
+   * Restarts every subscription on the stream, because the message could have been meant for any of
+   * them.
+   */
   receiveMalformed(nodeId: number, workerIndex: number): void {
     const source = this.#sources.get(nodeId);
     if (source?.workerIndex !== workerIndex) return;
@@ -332,7 +337,8 @@ export class FollowerHalf {
     if (logStartOffset <= followed.logStartOffset) {
       return this.#out.tell(ref, "leaderAt", { leaderEpoch, highWatermark, logStartOffset });
     }
-    // A new log start needs an acknowledgement, because DeleteRecords waits for every in-sync replica.
+    // A new log start needs an acknowledgement, because DeleteRecords waits for every in-sync
+    // replica.
     const marks = { from, batches: noBatches, highWatermark, logStartOffset };
     this.#replicate(followed, marks, NO_MESSAGE);
   }
@@ -373,7 +379,10 @@ export class FollowerHalf {
     this.#scheduler.schedule();
   }
 
-  /** The logs may need several rounds of subscribing and truncating until they match (KIP-101, KIP-279). */
+  /**
+   * The logs may need several rounds of subscribing and truncating until they match (KIP-101,
+   * KIP-279).
+   */
   #truncate(
     sub: number,
     target: Omit<PartitionProtocol["truncate"]["args"], "leaderEpoch" | "at">,

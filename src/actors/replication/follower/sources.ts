@@ -1,5 +1,6 @@
-// The nodes that this worker's followers replicate from, called sources. Each is dialed while a partition follows
-// it. If several streams to a source exist, any one of them is used until it breaks.
+// The nodes that this worker's followers replicate from, called sources. Each is dialed while a
+// partition follows it. If several streams to a source exist, any one of them is used until it
+// breaks.
 
 import { Slots } from "../../../base/slots.ts";
 import { recycle } from "../../../runtime/routine.ts";
@@ -9,8 +10,8 @@ import type { FollowerMessage, Limits, RecordsItem, Session } from "../wire.ts";
 import { inMessages } from "../wire.ts";
 
 /**
- * How long an unused stream stays open. After an election, the other node may use it to follow this one, and
- * closing it at once would interrupt that.
+ * How long an unused stream stays open. After an election, the other node may use it to follow this
+ * one, and closing it at once would interrupt that.
  */
 const IDLE_MS = 10_000;
 
@@ -85,7 +86,10 @@ export class Source<P extends Progress = Progress> {
     this.#haves.clear();
   }
 
-  /** Returns true only the first time in a session, because a broken leader usually repeats its mistake. */
+  /**
+   * Returns true only the first time in a session, because a broken leader usually repeats its
+   * mistake.
+   */
   shouldLogError(): boolean {
     const isFirst = !this.#hasLoggedError;
     this.#hasLoggedError = true;
@@ -167,7 +171,9 @@ export class Sources<P extends Progress> {
     return source;
   }
 
-  /** Removes a partition from its source, and schedules closing the source if that was its last one. */
+  /**
+   * Removes a partition from its source, and schedules closing the source if that was its last one.
+   */
   release(source: Source<P>, partition: P): void {
     source.delete(partition);
     if (source.partitions.size === 0) this.#out.startTimer("sources", IDLE_MS, "sourcesDue", {});
@@ -181,7 +187,9 @@ export class Sources<P extends Progress> {
     }
   }
 
-  /** Returns true if this node has a new broker epoch, which starts a new session with every source. */
+  /**
+   * Returns true if this node has a new broker epoch, which starts a new session with every source.
+   */
   brokersKnown(brokers: ReadonlyMap<number, KnownBroker>): boolean {
     const before = this.#brokers;
     this.#brokers = brokers;
@@ -250,8 +258,8 @@ type ReceivedMessage = {
 export const NO_MESSAGE = -1;
 
 /**
- * Reference counts for `records` messages. All records of a message share one buffer, which is recycled once the
- * last partition has replied. Until then, its bytes are pending for the source.
+ * Reference counts for `records` messages. All records of a message share one buffer, which is
+ * recycled once the last partition has replied. Until then, its bytes are pending for the source.
  */
 export class ReceivedMessages {
   readonly #out: Pick<ReplicatorOutbox, "run">;

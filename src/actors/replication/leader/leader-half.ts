@@ -1,5 +1,5 @@
-// The leader half of a replicator: serves followers on other nodes. This file tracks their streams and sessions,
-// and dispatches their messages. subscriptions.ts reads and sends the records.
+// The leader half of a replicator: serves followers on other nodes. This file tracks their streams
+// and sessions, and dispatches their messages. subscriptions.ts reads and sends the records.
 
 import { ErrorCode } from "../../../../protocol/src/kafka/error-codes.ts";
 import type { ArgsOf, ReplicatorOutbox, SendScheduler } from "../events.ts";
@@ -45,8 +45,8 @@ export class LeaderHalf {
   }
 
   /**
-   * Compares the follower's broker epoch with the committed metadata (KIP-903). A newer follower waits until
-   * its registration arrives here. An older one is rejected.
+   * Compares the follower's broker epoch with the committed metadata (KIP-903). A newer follower
+   * waits until its registration arrives here. An older one is rejected.
    */
   #checkRegistration(link: FollowerLink): void {
     const registered = this.#brokers.get(link.nodeId)?.brokerEpoch ?? -1;
@@ -85,7 +85,10 @@ export class LeaderHalf {
     return true;
   }
 
-  /** Ends the link's subscriptions, because the follower's state is unknown after a malformed message. */
+  /**
+   * Ends the link's subscriptions, because the follower's state is unknown after a malformed
+   * message.
+   */
   receiveMalformed(nodeId: number, workerIndex: number): void {
     const link = this.#links.get(keyOf(nodeId, workerIndex));
     if (link === undefined) return;

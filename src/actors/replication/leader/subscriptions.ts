@@ -1,8 +1,9 @@
-// Reads partitions for their followers and pushes the records, as far as each follower has room for them.
+// Reads partitions for their followers and pushes the records, as far as each follower has room for
+// them.
 //
-// A subscription is *due* while there may be something to read for it. One that has caught up costs nothing: its
-// partition is watched, and reports when the log grows. So the cost of following 10,000 partitions depends only
-// on how many of them change.
+// A subscription is *due* while there may be something to read for it. One that has caught up costs
+// nothing: its partition is watched, and reports when the log grows. So the cost of following
+// 10,000 partitions depends only on how many of them change.
 //
 // Hot path.
 
@@ -134,9 +135,9 @@ class Subscription implements Linked<Subscription> {
 /**
  * One stream to a follower's replicator, with its flow control.
  *
- * A window limits the unacknowledged bytes, so that a follower with a slow disk needs bounded memory. A partition
- * may use at most half of what's left of the window, so stalled partitions can't starve the others (dynamic
- * thresholds, Choudhury and Hahne 1998).
+ * A window limits the unacknowledged bytes, so that a follower with a slow disk needs bounded
+ * memory. A partition may use at most half of what's left of the window, so stalled partitions
+ * can't starve the others (dynamic thresholds, Choudhury and Hahne 1998).
  */
 export class FollowerLink {
   readonly nodeId: number;
@@ -333,7 +334,7 @@ export class Subscriptions {
     if (this.#loggedLinks.has(link)) return;
     this.#loggedLinks.add(link);
     const fields = { peer: link.nodeId, why, ...details };
-    this.#out.log("error", "follower on another node is not served: invalid message", fields);
+    this.#out.log("error", "rejected an invalid message from a follower", fields);
   }
 
   // ------------------------------------------------------------ reading
@@ -353,7 +354,10 @@ export class Subscriptions {
     }
   }
 
-  /** Makes the subscription due if it has records to read. Otherwise schedules its marks, if they changed. */
+  /**
+   * Makes the subscription due if it has records to read. Otherwise schedules its marks, if they
+   * changed.
+   */
   #schedule(subscription: Subscription): void {
     const { bytesReserved, isThrottled, hasMore, link } = subscription;
     if (hasMore) {
@@ -409,7 +413,9 @@ export class Subscriptions {
     for (const { link } of readers) this.readDue(link);
   }
 
-  /** Takes one reference per follower, because the bulk lane releases the buffer after each send. */
+  /**
+   * Takes one reference per follower, because the bulk lane releases the buffer after each send.
+   */
   #hold({ records, hasMoved }: ReplicaFetchReply, times: number): void {
     if (records.length === 0) return;
     if (hasMoved === true) this.#out.run(adopt(records));
@@ -475,7 +481,9 @@ export class Subscriptions {
     this.#linksWithRecords = [];
   }
 
-  /** Sends the high watermarks and log starts that haven't gone out with records in the meantime. */
+  /**
+   * Sends the high watermarks and log starts that haven't gone out with records in the meantime.
+   */
   sendMarks(): void {
     const itemsByLink = new Map<FollowerLink, MarksItem[]>();
     for (const subscription of this.#marksDue) {
