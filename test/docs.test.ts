@@ -5,6 +5,7 @@ import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { describe, test } from "node:test";
 import { renderedPages } from "../tools/docs.ts";
+import { products } from "../tools/products.ts";
 import { handlers } from "../src/actors/front-door/handlers/index.ts";
 import { servedApis } from "./foreign/served-apis.ts";
 
@@ -15,6 +16,7 @@ const pages = [
   "CHANGELOG.md",
   "deploy/README.md",
   "clients/python/README.md",
+  ...products.map(({ folder }) => `${folder}/README.md`),
   ...readdirSync(join(root, "docs"), { recursive: true, encoding: "utf8" })
     .filter((name) => name.endsWith(".md"))
     .map((name) => `docs/${name}`),

@@ -144,6 +144,11 @@ const plants: Readonly<Record<keyof typeof rules, readonly Plant[]>> = {
   "comments start with the thing they describe": [
     { files: { "src/base/a.ts": `${header}\n/** What a follower has. */\n` }, line: 5 },
     { files: { "src/base/a.ts": `${header}f();\n// Whoever waits for it.\n` }, line: 5 },
+    { files: { "src/base/a.ts": `${header}\n/**\n * So often it's tried.\n */\n` }, line: 6 },
+  ],
+  "comments and test names use plain words": [
+    containing("src/base/a.ts", "// Set when nobody waits."),
+    containing("test/a.test.ts", 'it("is not sent any more", () => {});'),
   ],
   "functions are short": [
     containing("src/base/a.ts", `function f(): void {\n${lines(70, "  x();")}}`),
@@ -242,19 +247,12 @@ describe("what looks like a violation and is none", () => {
   });
 });
 
-/** Violations that older files still have. A number here may only fall. */
-const remaining: Readonly<Record<string, number>> = {
-  "comments start with the thing they describe": 2094,
-};
-
 describe("the repository", () => {
   const tree = readTree(root);
   for (const [name, rule] of Object.entries(rules)) {
     test(name, () => {
       const found = rule(tree).map(({ path, line, what }) => `${path}:${line} ${what}`);
-      const allowed = remaining[name] ?? 0;
-      if (found.length <= allowed) return;
-      assert.fail(`${found.length} violations, at most ${allowed}:\n${found.join("\n")}`);
+      assert.deepEqual(found, []);
     });
   }
 

@@ -69,8 +69,16 @@ const comparedSecret = new RegExp(
 );
 
 /** Openings that make a reader decode the sentence before learning its subject. */
-const riddle =
-  /^\s*(?:\/\/|\/\*\*?)\s*(?:Of|What|Who|Whoever|Whose|One that|One who|So (?:long|many|much|often|that)|It is what)\b/;
+const riddle = /^\s*(?:\/\/|\/\*\*?|\*)\s*(?:Of|What|Who|Whoever|Whose|One (?:that|who)|So|It)\b(?!')/;
+/** Programs aren't people, and these phrases aren't how a native speaker would put it. */
+const oddWording = /\b(?:[Ww]hoever|[Nn]obody|[Ss]omebody|[Ee]verybody|any more|is none|anew)\b/;
+const testName = /^\s*(?:test|it|describe)\(["'`].*/;
+
+/** Keeps only the first line of text of each comment. */
+function openings({ commentLines }: Source): readonly string[] {
+  const isStart = (index: number): boolean => /^\s*(?:\/\*\*?)?\s*$/.test(commentLines[index - 1] ?? "");
+  return commentLines.map((line, index) => (isStart(index) ? line : ""));
+}
 
 const leftover = /\b(?:TODO|FIXME|XXX|HACK)\b/;
 const notOurs =
@@ -138,16 +146,14 @@ export const rules: Readonly<Record<string, Rule>> = {
         ),
       ),
   "comments start with the thing they describe": (tree) =>
-    tree.flatMap((source) =>
-      matching(
-        source,
-        source.commentLines.map((line, index) =>
-          (source.commentLines[index - 1] ?? "").trim() === "" ? line : "",
-        ),
-        riddle,
-        ([found]) => found.trim(),
-      ),
-    ),
+    tree.flatMap((source) => matching(source, openings(source), riddle, ([found]) => found.trim())),
+  "comments and test names use plain words": (tree) =>
+    tree.flatMap((source) => {
+      const prose = source.lines.map(
+        (line, index) => testName.exec(line)?.[0] ?? source.commentLines[index]!,
+      );
+      return matching(source, prose, oddWording, ([words]) => words);
+    }),
   "functions are short": (tree) =>
     tree.flatMap((source) =>
       longFunctions(source, isTest(source.path) ? testFunctionLinesMax : functionLinesMax).map(
