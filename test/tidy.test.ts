@@ -1,5 +1,5 @@
-// The house rules, held by a test: layers, banned words, sizes, names. Each rule is first shown
-// violations planted for it, so that a rule that has gone blind fails before the tree is judged.
+// Enforces the house rules. Each rule must first find violations planted for it, so a broken rule
+// can't pass silently.
 
 import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
@@ -14,7 +14,7 @@ import { readTree } from "./tidy/tree.ts";
 const root = new URL("..", import.meta.url).pathname;
 const header = "// A planted file.\n//\n// Its second paragraph.\n";
 
-/** Each plant is a small tree of files; its rule must find something, at the line if given. */
+/** A small tree of files in which the rule must find a violation, at `line` if given. */
 type Plant = { readonly files: Readonly<Record<string, string>>; readonly line?: number };
 
 /** `target` is a package, a built-in, or a file's path from the root. */
@@ -193,7 +193,7 @@ const plants: Readonly<Record<keyof typeof rules, readonly Plant[]>> = {
   ],
 };
 
-describe("each rule finds what was planted for it", () => {
+describe("each rule finds its planted violations", () => {
   for (const [name, rule] of Object.entries(rules)) {
     for (const { files, line } of plants[name] ?? [{ files: {} }]) {
       const [firstPath, firstText] = Object.entries(files)[0] ?? ["nothing planted", ""];
@@ -207,7 +207,7 @@ describe("each rule finds what was planted for it", () => {
   }
 });
 
-describe("what looks like a violation and is none", () => {
+describe("no rule reports harmless code", () => {
   const harmless: readonly (readonly [path: string, text: string])[] = [
     ["src/base/a.ts", 'const a = "Date.now() setTimeout(x)"; // not Date.now\n'],
     ["src/base/a.ts", "const a = `await ${b} Date.now`;\n"],
@@ -238,7 +238,7 @@ describe("what looks like a violation and is none", () => {
     });
   }
 
-  test("a graph without a cycle has none", () => {
+  test("finds no cycle in an acyclic graph", () => {
     const graph = new Map([
       ["a", new Set(["b", "c"])],
       ["b", new Set(["c"])],
@@ -256,7 +256,7 @@ describe("the repository", () => {
     });
   }
 
-  test("the lock file serves every platform that package.json does", () => {
+  test("has the optional packages of every platform in its lock file", () => {
     const lock = JSON.parse(readFileSync(`${root}package-lock.json`, "utf8")) as {
       packages: Record<string, { optionalDependencies?: Record<string, string> }>;
     };
@@ -270,8 +270,8 @@ describe("the repository", () => {
   });
 });
 
-/** A download that is committed by mistake stays in the history for good. */
-test("nothing lies at the top of the repository that does not belong there", () => {
+/** A download that's committed by mistake stays in the history forever. */
+test("the repository's root has only the expected files and folders", () => {
   const top = new Set(
     [".ci", ".gitignore", ".npmrc", ".oxfmtrc.json", ".oxlintrc.json"].concat(
       ["CHANGELOG.md", "CONTRIBUTING.md", "LICENSE", "README.md"],

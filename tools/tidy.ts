@@ -1,4 +1,5 @@
-// Prints what the tidiness rules find (exit code 1 if anything), or with `--graph` the folders' import graph as Mermaid.
+// Prints violations of the house rules, and exits with 1 if there are any. With `--graph`, prints
+// the folders' import graph as Mermaid instead.
 
 import { mermaid } from "../test/tidy/graph.ts";
 import { rules } from "../test/tidy/rules.ts";

@@ -1,6 +1,5 @@
-// How long each function is, told from the indentation that the formatter guarantees: a function
-// begins on a line that ends with `{` and ends on the next line of the same indent that begins
-// with `}`.
+// Measures functions by the formatter's indentation: a function starts on a line that ends with
+// `{`, and ends on the next line at the same indentation that starts with `}`.
 
 import type { Source } from "./source.ts";
 
@@ -13,7 +12,7 @@ const opensFunction =
 
 const indentOf = (line: string): number => line.length - line.trimStart().length;
 
-/** Where the statement that `line` closes the head of began: `function f(` above `): T {`. */
+/** Returns the first line of a signature that ends on `line`: `function f(` above `): T {`. */
 function headOf(lines: readonly string[], line: number): number {
   if (!/^[)}\]>]/.test(lines[line]!.trimStart())) return line;
   const indent = indentOf(lines[line]!);
@@ -35,7 +34,7 @@ function endOf(lines: readonly string[], line: number): number | undefined {
   return undefined;
 }
 
-/** The functions of more than `linesMax` lines, from the first line of the head to the brace. */
+/** Returns the functions with more than `linesMax` lines, from signature to closing brace. */
 export function longFunctions(
   source: Source,
   linesMax: number,

@@ -1,4 +1,4 @@
-// Who imports whom: by file, for cycles, and by folder, for the picture in docs/ARCHITECTURE.md.
+// The import graph: by file to find cycles, and by folder for docs/ARCHITECTURE.md.
 
 import { isSource } from "../../tools/products.ts";
 import type { Source } from "./source.ts";
@@ -39,7 +39,7 @@ export function valueEdges(tree: readonly Source[]): Edges {
   return edges(tree, (path) => path, false);
 }
 
-/** Some cycle, its first member repeated at the end; undefined when there is none. */
+/** Returns a cycle with its first member repeated at the end, or undefined if there's no cycle. */
 export function findCycle(graph: Edges): readonly string[] | undefined {
   const done = new Set<string>();
   const trail: string[] = [];
@@ -63,7 +63,7 @@ export function findCycle(graph: Edges): readonly string[] | undefined {
   return undefined;
 }
 
-/** What can be reached by another way anyway is left out, so that the picture shows the layers. */
+/** Removes edges that follow from other edges, so that the picture shows the layers. */
 function withoutShortcuts(graph: Edges): Map<string, string[]> {
   const reaches = (from: string, to: string): boolean =>
     [...(graph.get(from) ?? [])].some((next) => next === to || reaches(next, to));
@@ -80,7 +80,7 @@ function withoutShortcuts(graph: Edges): Map<string, string[]> {
 const byName = ([a]: readonly [string, unknown], [b]: readonly [string, unknown]): number =>
   a < b ? -1 : 1;
 
-/** The folders of src/ as a Mermaid flow chart: an arrow is an import. */
+/** Returns the folder graph as a Mermaid flowchart. */
 export function mermaid(tree: readonly Source[]): string {
   const lines = ["flowchart TD"];
   for (const [from, targets] of [...withoutShortcuts(folderEdges(tree))].sort(byName)) {

@@ -1,5 +1,5 @@
-// The house rules that a machine can hold, each a function from the whole tree to what is wrong.
-// Every rule has a planted violation in tidy.test.ts: a rule that finds nothing there is broken.
+// The house rules. Each is a function from the source tree to its violations, and tidy.test.ts
+// plants a violation for each.
 
 import { isSource, isTest } from "../../tools/products.ts";
 import { realTimers, touchesOutside, whyForbidden } from "./layers.ts";
@@ -11,7 +11,6 @@ export type Violation = { readonly path: string; readonly line: number; readonly
 export type Rule = (tree: readonly Source[]) => readonly Violation[];
 
 const functionLinesMax = 70;
-/** Tests tell longer stories. */
 const testFunctionLinesMax = 100;
 
 const inSource = (source: Source): boolean => isSource(source.path);
@@ -29,7 +28,7 @@ function matching(
   });
 }
 
-/** Reaching the outside world, or chance, or the garbage collector, past the ports. */
+/** Clocks, timers, randomness and garbage collection hooks that bypass the ports. */
 const outsideWorld = new RegExp(
   String.raw`(?<![\w$.])(?:` +
     [
@@ -50,14 +49,14 @@ const outsideWorld = new RegExp(
     String.raw`)(?![\w$])`,
 );
 
-/** Folders whose code takes one step at a time: nothing in them may await. */
+/** Folders whose code must not await. */
 const synchronous =
   /^(?:protocol\/src\/(?!adapters\/|base\/timers\.ts$)|src\/(?:base|config|metadata|storage|actors|runtime)\/(?!directory-lock\/|threads\/))/;
 
 const explicitAny = /(?:[:<|&]\s*|\bas\s+|=>\s*)any\b(?!\s*[(.:])|,\s*any(?:\[\])*\s*>/;
 const mayUseAny = /^(?:protocol\/src\/kafka\/schema(?:\.ts|\/)|src\/runtime\/actor\.ts)/;
 
-/** How long a comparison takes must not tell how much of a guess was right. */
+/** The duration of a comparison must not reveal how much of a guess was right. */
 const secretName =
   "(?:password|secret|secretKey|proof|signature|hmac|storedKey|serverKey|clientKey|saltedPassword)";
 const comparedSecret = new RegExp(
@@ -69,14 +68,16 @@ const comparedSecret = new RegExp(
 );
 
 /** Openings that make a reader decode the sentence before learning its subject. */
-const riddle = /^\s*(?:\/\/|\/\*\*?|\*)\s*(?:Of|What|Who|Whoever|Whose|One (?:that|who)|So|It)\b(?!')/;
+const riddle =
+  /^\s*(?:\/\/|\/\*\*?|\*)\s*(?:Of|What|Who|Whoever|Whose|One (?:that|who)|So|It)\b(?!')/;
 /** Programs aren't people, and these phrases aren't how a native speaker would put it. */
 const oddWording = /\b(?:[Ww]hoever|[Nn]obody|[Ss]omebody|[Ee]verybody|any more|is none|anew)\b/;
 const testName = /^\s*(?:test|it|describe)\(["'`].*/;
 
 /** Keeps only the first line of text of each comment. */
 function openings({ commentLines }: Source): readonly string[] {
-  const isStart = (index: number): boolean => /^\s*(?:\/\*\*?)?\s*$/.test(commentLines[index - 1] ?? "");
+  const isStart = (index: number): boolean =>
+    /^\s*(?:\/\*\*?)?\s*$/.test(commentLines[index - 1] ?? "");
   return commentLines.map((line, index) => (isStart(index) ? line : ""));
 }
 

@@ -1,5 +1,5 @@
-// A source file as the tidiness rules see it: its text, the same text with comments and the insides
-// of strings blanked out (so that a word there is never taken for code), and what it imports.
+// Parses a source file for the house rules: its text, its imports, and a copy with comments and
+// strings blanked out, so that their words aren't mistaken for code.
 
 export type Import = {
   /** As written: `./x.ts`, `node:fs`, `piscina`. */
@@ -9,29 +9,29 @@ export type Import = {
 };
 
 export type Source = {
-  /** From the repository's root, with forward slashes. */
+  /** Relative to the repository's root, with forward slashes. */
   readonly path: string;
   readonly text: string;
   readonly lines: readonly string[];
-  /** As long as `text`, line by line; comments and string contents are spaces. */
+  /** Same length and lines as `text`, with comments and string contents replaced by spaces. */
   readonly code: string;
   readonly codeLines: readonly string[];
-  /** Line by line; everything but comments is spaces. */
+  /** The lines of `text`, with everything but comments replaced by spaces. */
   readonly commentLines: readonly string[];
   readonly imports: readonly Import[];
 };
 
 type Mode = "code" | "line" | "block" | '"' | "'" | "`" | "regex";
 
-/** A slash after one of these begins a regular expression, not a division. */
+/** A slash after one of these starts a regular expression, not a division. */
 const beforeRegex = /(?:^|[(,=:[!&|?{};+\-*%<>~^]|\b(?:return|typeof|case|in|of|yield|await))$/;
 
-/** Blanks comments and literals in one pass; template holes are code again. */
+/** Blanks comments and literals in one pass. Template placeholders count as code. */
 class Blanker {
   readonly code: string[] = [];
   readonly comments: string[] = [];
   private mode: Mode = "code";
-  /** Depth of braces at which each open template hole ends. */
+  /** Brace depth at which each open template placeholder ends. */
   private readonly holes: number[] = [];
   private braces = 0;
   private inClass = false;
@@ -45,7 +45,7 @@ class Blanker {
     this.comments.push(char === "\n" || asComment ? char : " ");
   }
 
-  /** Takes the character at `at`; returns how many more it took. */
+  /** Consumes the character at `at`, and returns the number of extra characters consumed. */
   private take(text: string, at: number): number {
     const char = text[at]!;
     const pair = text.slice(at, at + 2);
@@ -108,7 +108,7 @@ class Blanker {
     return 0;
   }
 
-  /** The code just before, trimmed: enough to tell a division from a regular expression. */
+  /** Returns enough of the preceding code to distinguish a division from a regular expression. */
   private codeBefore(text: string, at: number): string {
     const from = Math.max(0, at - 200);
     return text
@@ -149,7 +149,7 @@ export function readSource(path: string, text: string): Source {
   };
 }
 
-/** The repository path that a relative import of `from` means. */
+/** Resolves a relative import in `from` to a repository path. */
 export function resolvePath(from: string, specifier: string): string {
   const parts = from.split("/").slice(0, -1);
   for (const part of specifier.split("/")) {

@@ -200,8 +200,9 @@ describe("an application whose input is silent", () => {
       };
       assert.equal((await run([10, 20], 0)).counts.get(key(0)), 2);
       // The window stays closed after a restart.
-      const { counts, dropped } = await run([30, 110], 100);
-      assert.deepEqual([counts.get(key(0)), counts.get(key(100)), dropped], [2, 1, 1]);
+      // The second record is far ahead, so that a slow start can't close its window first.
+      const { counts, dropped } = await run([30, 600_010], 600_000);
+      assert.deepEqual([counts.get(key(0)), counts.get(key(600_000)), dropped], [2, 1, 1]);
     });
   }
 
