@@ -1,4 +1,5 @@
-// Apache's own producer benchmark, org.apache.kafka.tools.ProducerPerformance, as another load.
+// Runs Apache's producer benchmark, org.apache.kafka.tools.ProducerPerformance, as a load
+// generator.
 
 import { spawn } from "node:child_process";
 import { usageOf } from "./broker.ts";
@@ -14,15 +15,15 @@ export type ProducerPerformance = {
   readonly records: number;
 };
 
-/** The first quarter warms its JVM up, and is not in its own figures. */
+/** Share of the records that warm up the JVM. The tool leaves them out of its results. */
 const WARM_SHARE = 0.25;
-/** How often its CPU time is looked at; the last look is what is told. */
+/** Interval for sampling the tool's CPU time. The last sample is reported. */
 const LOOK_MS = 50;
 
 const steadyLine =
   /^(\d+) steady state records sent, ([\d.]+) records\/sec .*?, (\d+) ms 50th, \d+ ms 95th, (\d+) ms 99th, (\d+) ms 99\.9th/m;
 
-/** What it says of the steady part of its run. */
+/** Parses the steady-state line of the tool's output. */
 export function parsePerformance(
   output: string,
   { recordBytes, records: total }: ProducerPerformance,
@@ -75,7 +76,7 @@ export async function producerPerformance(
     try {
       cpuSeconds = usageOf(child.pid!).cpuSeconds;
     } catch {
-      // It has just ended.
+      // The process has just exited.
     }
   }, LOOK_MS);
   const { promise, resolve, reject } = Promise.withResolvers<void>();

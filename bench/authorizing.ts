@@ -1,4 +1,5 @@
-// What an authorisation costs: nanoseconds for a resource, with few ACLs and with 100,000 of several kinds.
+// Measures the nanoseconds that it takes to authorize one resource, with 10 ACLs and with 100,000.
+//
 //   node bench/authorizing.ts
 
 import type { Acl } from "../src/security/acl.ts";
@@ -25,7 +26,7 @@ const requester: Requester = {
 const address = (n: number): string => `10.${n >> 16}.${(n >> 8) & 255}.${n & 255}`;
 const team = (n: number): string => `team-${n}.${"orders-of-the-whole-year".slice(0, n % 24)}`;
 
-/** One ACL by its number. */
+/** Each scenario has an ACL count and a function that builds the nth ACL. */
 const kinds: Readonly<Record<string, readonly [count: number, (n: number) => Partial<Acl>]>> = {
   "10 topics": [10, (n) => ({ resourceName: `orders-${n}` })],
   "10 prefixes": [10, (n) => ({ resourceName: `orders-${n}`, patternType: 4 })],
@@ -58,7 +59,7 @@ for (const [what, [count, aclOf]] of Object.entries(kinds)) {
   const [least, median] = [rounds[ROUNDS / 100]!, rounds[ROUNDS / 2]!];
   const share = ((100 * allowed) / (ROUNDS * QUESTIONS)).toFixed(0);
   console.log(
-    `${what}: ${least.toFixed(0)} ns undisturbed, ${median.toFixed(0)} ns in the median; ` +
-      `${share} % allowed; read in ${madeMs.toFixed(0)} ms`,
+    `${what}: ${least.toFixed(0)} ns at best (p1), ${median.toFixed(0)} ns median; ` +
+      `${share} % allowed; loaded in ${madeMs.toFixed(0)} ms`,
   );
 }

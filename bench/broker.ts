@@ -1,6 +1,6 @@
-// A broker as a child process, whoever's: started, asked whether it answers, measured from /proc,
-// stopped, killed. bench/peer/kafka.ts and bench/gofka.ts make them; benchmarks and the foreign
-// clients' runners use them without knowing which it is.
+// Runs a broker as a child process: starts it, waits for it to respond, reads its resource usage
+// from /proc, and stops or kills it. Benchmarks and third-party client tests use this interface for
+// both Gofka (gofka.ts) and Kafka (peer/kafka.ts).
 
 import type { ChildProcess } from "node:child_process";
 import { spawn } from "node:child_process";
@@ -14,13 +14,13 @@ export type Broker = {
   readonly port: number;
   readonly pid: number;
   readonly dataDirectory: string;
-  /** From the start of the process to its first answer on a socket. */
+  /** Time from process start to the first response on a socket. */
   readonly firstAnswerMs: number;
-  /** What it has printed so far, both streams. */
+  /** Combined stdout and stderr so far. */
   output(): string;
-  /** Asks it to stop in good order; resolves with the exit code. */
+  /** Shuts down gracefully. Resolves with the exit code. */
   stop(): Promise<number | null>;
-  /** kill -9. */
+  /** Sends SIGKILL. */
   kill(): Promise<void>;
   usage(): Usage;
 };
@@ -34,7 +34,7 @@ export type Usage = {
 
 const ticksPerSecond = 100;
 
-/** CPU time (user and system, all threads) and memory of a process. Linux. */
+/** Returns a process's CPU time (user and system, all threads) and memory. Linux only. */
 export function usageOf(pid: number): Usage {
   const stat = readFileSync(`/proc/${pid}/stat`, "utf8");
   const fields = stat.slice(stat.lastIndexOf(")") + 2).split(" ");
@@ -50,14 +50,14 @@ export function usageOf(pid: number): Usage {
   };
 }
 
-/** What all processes of the machine, and the kernel for them, have used since it started. Linux. */
+/** Returns the CPU time of the whole machine since boot, including the kernel. Linux only. */
 export function machineCpuSeconds(): number {
   const line = readFileSync("/proc/stat", "utf8").split("\n")[0]!;
   const [user, nice, system, , , irq, softirq] = line.split(/\s+/).slice(1).map(Number);
   return (user! + nice! + system! + irq! + softirq!) / ticksPerSecond;
 }
 
-/** A port that nobody listens on at the moment. */
+/** Returns a port that is currently unused. */
 export function freePort(): Promise<number> {
   const { promise, resolve, reject } = Promise.withResolvers<number>();
   const server = createServer();
@@ -72,7 +72,7 @@ export function freePort(): Promise<number> {
 /** An ApiVersions request, version 0, correlation id 7. */
 const apiVersionsRequest = Buffer.from("0000000a00120000000000070000", "hex");
 
-/** Whether something that speaks Kafka's protocol answers there now. */
+/** Checks whether a Kafka-compatible broker responds at this address. */
 export function answers(port: number, host = "127.0.0.1"): Promise<boolean> {
   const { promise, resolve } = Promise.withResolvers<boolean>();
   const socket = createConnection({ host, port });
@@ -98,18 +98,18 @@ export type Launch = {
   readonly arguments: readonly string[];
   readonly environment?: Readonly<Record<string, string>>;
   readonly dataDirectory: string;
-  /** 0: the process says on stdout where it listens, `... ready at HOST:PORT`. */
+  /** If 0, the port is read from the process's `... ready at HOST:PORT` line. */
   readonly port: number;
   readonly readyTimeoutMs?: number;
-  /** How often to try the port. Small where the start itself is measured. */
+  /** Interval between connection attempts. Keep it short when measuring startup time. */
   readonly pollMs?: number;
-  /** Cores to run on, as taskset takes them. */
+  /** Cores to run on, in taskset syntax. */
   readonly cores?: string;
-  /** The command starts another that does the work, as npx does: signals go to both. */
+  /** Signals the whole process group. Needed for wrappers such as npx. */
   readonly isGroup?: boolean;
 };
 
-/** What does not stop by itself within this time is killed. */
+/** A broker that hasn't stopped after this time is killed. */
 const STOP_MS_MAX = 60_000;
 
 const readyLine = /ready at ([^\s:]+):(\d+)/;
@@ -131,7 +131,7 @@ function start(launch: Launch): Running {
   };
   child.stdout!.on("data", take);
   child.stderr!.on("data", take);
-  // Not "exit": npx ends before the node that it has started.
+  // Wait for "close" rather than "exit": npx exits before the node that it started.
   child.on("close", () => {
     running.exited = true;
   });
@@ -142,7 +142,7 @@ function start(launch: Launch): Running {
   return running;
 }
 
-/** Starts a broker and waits until it answers on its port. */
+/** Starts a broker and waits until it responds on its port. */
 export async function launch(options: Launch): Promise<Broker> {
   const startedMs = performance.now();
   const running = start(options);
@@ -154,7 +154,7 @@ export async function launch(options: Launch): Promise<Broker> {
     if (port !== 0 && (await answers(port))) break;
     if (running.exited || performance.now() > deadlineMs) {
       child.kill("SIGKILL");
-      const why = running.exited ? `ended with ${child.exitCode}` : "did not answer in time";
+      const why = running.exited ? `exited with ${child.exitCode}` : "did not respond in time";
       throw new Error(`${options.name} ${why}:\n${running.output.slice(-4_000)}`);
     }
     await sleep(options.pollMs ?? 20);

@@ -1,5 +1,6 @@
-// What quotas cost a request: nanoseconds where there are none, and where its client has one, on a node of one worker
-// and of four. And what 100,000 clients with quotas take of memory.
+// Measures the overhead of quotas: nanoseconds per request with and without a quota, on one worker
+// and on four, and the memory for 100,000 clients with quotas.
+//
 //   node --expose-gc bench/charging.ts
 
 import { Account, Quotas } from "../src/actors/front-door/quotas/quotas.ts";
@@ -8,7 +9,7 @@ import { MetadataImage } from "../src/metadata/image.ts";
 import { ANONYMOUS } from "../src/security/principal.ts";
 
 const REQUESTS = 2_000;
-/** Short ones, so that many fall between what else the machine does. */
+/** Rounds are short so that many of them run without interference from other processes. */
 const ROUNDS = 10_000;
 const PRODUCE = 0;
 const FETCH = 1;
@@ -36,7 +37,7 @@ function contextOf(clientId: string): RequestContext {
   return context as unknown as RequestContext;
 }
 
-/** What the pipeline does for each request, and the fetch handler beside it. */
+/** Mirrors the quota calls that the request pipeline and the fetch handler make. */
 function serve(quotas: Quotas, context: RequestContext, apiKey: number): number {
   let served = quotas.timesRequests ? 1 : 0;
   if (apiKey === FETCH) {
@@ -58,7 +59,7 @@ function measure(what: string, quotas: Quotas, apiKey: number): void {
   const [least, median] = [rounds[ROUNDS / 100]!, rounds[ROUNDS / 2]!];
   const api = apiKey === FETCH ? "fetch" : "produce";
   console.log(
-    `${what}: ${least.toFixed(1)} ns a ${api} undisturbed, ${median.toFixed(1)} ns in the median`,
+    `${what}: ${least.toFixed(1)} ns per ${api} at best (p1), ${median.toFixed(1)} ns median`,
     served > 0 ? "" : " ",
   );
 }
@@ -78,4 +79,4 @@ for (let at = 0; at < 100_000; at++) {
 globalThis.gc?.();
 const megabytes = (process.memoryUsage().heapUsed - before) / 2 ** 20;
 const kept = quotas.allowances.size;
-console.log(`100,000 clients: ${megabytes.toFixed(1)} MiB, ${kept} allowances remembered`);
+console.log(`100,000 clients: ${megabytes.toFixed(1)} MiB, ${kept} allowances tracked`);

@@ -1,6 +1,6 @@
-// `gofka/client` beside kafkajs and @platformatic/kafka, all on one broker: how many messages of 100 B and of 1 KiB each
-// sends and reads in a second, and what CPU time its process takes for a million of them. The clients take turns, so
-// that what else the machine does hits them alike. The others are installed in bench/codec/peers on first use.
+// Compares `gofka/client` with kafkajs and @platformatic/kafka on one broker: messages per second
+// and CPU time per million messages, at 100 B and 1 KiB. The clients take turns, so background load
+// affects them equally. The other two are installed in bench/codec/peers on first use.
 //
 //   npm run bench:clients -- [--rounds 5] [--seconds 5] [--only consume-100] [--clients gofka,kafkajs]
 //                            [--against kafka] [--profile DIRECTORY]
@@ -21,12 +21,12 @@ import { shown } from "./report.ts";
 const { values: given } = parseArgs({
   options: {
     rounds: { type: "string", default: "5" },
-    /** That each client is measured for, after a fifth of it to warm up. */
+    /** Measurement time per client. The warm-up adds a fifth. */
     seconds: { type: "string", default: "5" },
     only: { type: "string", default: "" },
     clients: { type: "string", default: clientNames.join() },
     against: { type: "string", default: "gofka" },
-    /** Takes a CPU profile of each client. */
+    /** Directory for a CPU profile of each client. */
     profile: { type: "string" },
   },
 });
@@ -42,7 +42,7 @@ function run(work: Work): Promise<Worked> {
   const file = join(import.meta.dirname, "clients/work.ts");
   const { profile } = given;
   const profiling = profile === undefined ? [] : ["--cpu-prof", "--cpu-prof-dir", profile];
-  // kafkajs sets timers to times that have passed.
+  // kafkajs sets timers with negative delays.
   const quiet = "--disable-warning=TimeoutNegativeWarning";
   const child = spawn(process.execPath, [quiet, ...profiling, file, JSON.stringify(work)], {
     stdio: ["ignore", "pipe", "inherit"],
@@ -53,7 +53,7 @@ function run(work: Work): Promise<Worked> {
   return new Promise((resolve, reject) => {
     child.on("close", (code) => {
       if (code === 0) resolve(JSON.parse(output) as Worked);
-      else reject(new Error(`${work.client} has not ended its work: ${output}`));
+      else reject(new Error(`${work.client} did not finish: ${output}`));
     });
   });
 }
@@ -80,12 +80,12 @@ function print(results: Results): void {
   const cheaper = cost / Math.min(...costs);
   const isMet = faster >= goals.rate && cheaper <= goals.cpu;
   console.log(
-    `  ${faster.toFixed(2)} x the faster one's rate (goal ${goals.rate}), ${cheaper.toFixed(2)} x the thriftier one's CPU time (goal ${goals.cpu}): ${isMet ? "met" : "NOT MET"}`,
+    `  ${faster.toFixed(2)} x the best other rate (goal ${goals.rate}), ${cheaper.toFixed(2)} x the best other CPU time (goal ${goals.cpu}): ${isMet ? "met" : "NOT MET"}`,
   );
 }
 
 installPeers();
-/** As Kafka has it: what is looked at is not the disk. */
+/** Match Kafka's default, so the disk isn't the bottleneck. */
 const settings = { "gofka.flush.policy": "os" };
 const broker = await (given.against === "kafka"
   ? startKafka()
@@ -118,7 +118,7 @@ async function measure(turn: (client: ClientName) => Promise<Worked>): Promise<v
 
 const isWanted = (role: Role, valueBytes: number): boolean => {
   const wanted = `${role}-${valueBytes}`.startsWith(given.only);
-  if (wanted) console.log(`${role} ${valueBytes} B: messages a second, CPU time for a million`);
+  if (wanted) console.log(`${role} ${valueBytes} B: messages per second, CPU time per million`);
   return wanted;
 };
 

@@ -1,7 +1,7 @@
-// Three nodes of Gofka beside three of a real Kafka on this machine, in turn, with the same client: how
-// soon they are there, how soon another controller is when the active one is killed or frozen, how fast
-// topics are made, what the three take of memory. And what only Gofka has a figure for: the replay of a
-// metadata log, and an envelope from node to node and back.
+// Compares three Gofka nodes with three Kafka nodes on this machine, using the same client: startup
+// time, failover after the controller is killed or frozen, topic creation rate, and memory. Also
+// measures metadata log replay and node-to-node round trips, for Gofka only.
+//
 //   npm run bench:cluster -- [--pairs 3] [--only gofka] [--workers N] [--topics 1000]
 
 import { mkdtempSync, rmSync } from "node:fs";
@@ -36,15 +36,15 @@ const PSS_GOAL_MIB = 330;
 type Row = {
   readonly name: string;
   readonly unit: string;
-  /** Gofka's figure to Kafka's has to be at most this, or at least. */
+  /** Goal for the ratio of Gofka's result to Kafka's. */
   readonly atMost?: number;
   readonly atLeast?: number;
 };
 
 const rows = {
-  cold: { name: "from cold to the first ack", unit: "ms", atMost: 0.25 },
-  killed: { name: "kill -9 of the controller, until a topic is made", unit: "ms", atMost: 0.25 },
-  frozen: { name: "SIGSTOP of the controller, until a topic is made", unit: "ms", atMost: 1 },
+  cold: { name: "cold start to first ack", unit: "ms", atMost: 0.25 },
+  killed: { name: "kill -9 of the controller, until a topic is created", unit: "ms", atMost: 0.25 },
+  frozen: { name: "SIGSTOP of the controller, until a topic is created", unit: "ms", atMost: 1 },
   topics: { name: `${TOPICS} topics, ${ASKERS} at a time`, unit: "topics/s", atLeast: 3 },
   memory: { name: "three idle nodes, PSS", unit: "MiB" },
 } satisfies Record<string, Row>;
@@ -123,12 +123,12 @@ function tell(row: Row, ours: readonly number[], theirs: readonly number[]): voi
 async function alone(scratch: string): Promise<void> {
   const replayed = spread(await replayTimes(scratch));
   const verdict = replayed.median <= REPLAY_GOAL_MS ? "met" : "NOT MET";
-  console.log(`\na start with 100,000 metadata records, more than one without`);
+  console.log(`\nextra startup time with 100,000 metadata records`);
   console.log(`    gofka    ${shown(replayed)} ms; at most ${REPLAY_GOAL_MS}: ${verdict}`);
   for (const inFlight of [1, 64]) {
     const { p50Us, p99Us, rate } = await roundTrips(ROUND_TRIPS, inFlight);
-    console.log(`\nan envelope to another process and back, ${inFlight} at once`);
-    console.log(`    p50 ${figure(p50Us)} us, p99 ${figure(p99Us)} us, ${figure(rate)} a second`);
+    console.log(`\nround trip to another process, ${inFlight} in flight`);
+    console.log(`    p50 ${figure(p50Us)} us, p99 ${figure(p99Us)} us, ${figure(rate)} per second`);
   }
 }
 
@@ -138,7 +138,7 @@ const sides = (["gofka", "kafka"] as const).filter((side) => (given.only ?? side
 try {
   console.log(JSON.stringify(machine()));
   for (let pair = 0; pair < Number(given.pairs); pair++) {
-    // In turn first: whoever comes second finds a warmer machine.
+    // Alternate the order, because the second side runs on a warmer machine.
     for (const side of pair % 2 === 0 ? sides : sides.toReversed()) {
       const figures = await measure(side, scratch);
       measured[side].push(figures);

@@ -1,6 +1,6 @@
-// How fast a log is compacted, and what that does to a producer on the same worker thread: a keyed log is
-// filled, then due from one moment on, while another topic is written to at a steady rate. Not a row of
-// the benchmark: it waits for the brokers' own cleaners.
+// Measures compaction speed and its effect on a producer on the same worker thread. Fills a keyed
+// log, then triggers compaction while another topic is written at a steady rate. This isn't a row
+// of the main benchmark because it has to wait for the broker's cleaner.
 //
 //   node bench/compaction.ts [--against gofka|kafka] [--records N] [--keys N]
 

@@ -1,28 +1,31 @@
-// A run beside the recorded one: which ratios to Kafka have fallen since, by more than the noise of a
-// short run explains.
+// Compares a run with the recorded one, and finds ratios to Kafka that regressed by more than a
+// short run's noise.
 
 import type { RecordedRow } from "./record.ts";
 
 export type Fall = {
   readonly row: string;
-  /** "" is the row's own figure. */
+  /** The empty string means the row's main figure. */
   readonly figure: string;
   readonly recorded: number;
   readonly now: number;
 };
 
-/** A fifth of what it was is lost. */
+/** A ratio has regressed if it falls below this share of its recorded value. */
 const LEFT_MIN = 0.8;
 
 type Rows = Readonly<Record<string, RecordedRow>>;
 
-/** Of the row's own figure more may be better; of every other figure that is told, less is. */
+/**
+ * Returns the share of the recorded ratio that remains. Only the main figure can be
+ * higher-is-better.
+ */
 function leftOf(row: RecordedRow, figure: string, recorded: number, now: number): number {
   const more = figure === "" && row.better === "more";
   return more ? now / recorded : recorded / now;
 }
 
-/** Compared are the figures that have goals, since only those are promised. */
+/** Compares only the main figure and the figures that have goals. */
 export function fallen(nowRows: Rows, recordedRows: Rows): readonly Fall[] {
   const falls: Fall[] = [];
   for (const [row, { figures }] of Object.entries(nowRows)) {
@@ -42,5 +45,5 @@ export function fallen(nowRows: Rows, recordedRows: Rows): readonly Fall[] {
 
 export function fallText({ row, figure, recorded, now }: Fall): string {
   const what = figure === "" ? row : `${row}, ${figure}`;
-  return `WARNING: ${what}: ${now.toFixed(2)} x Kafka's, and it was ${recorded.toFixed(2)}`;
+  return `WARNING: ${what}: ${now.toFixed(2)} x Kafka's, previously ${recorded.toFixed(2)}`;
 }

@@ -1,4 +1,6 @@
-// What counting costs: nanoseconds for a produce request of one batch, beside nothing else.
+// Measures the overhead of request metrics in isolation: nanoseconds per single-batch produce
+// request.
+//
 //   node bench/counting.ts
 
 import { Counters } from "../src/actors/front-door/counters/counters.ts";
@@ -8,7 +10,7 @@ import { errorCounter } from "../protocol/src/kafka/schema/error-counter.ts";
 import { ANONYMOUS } from "../src/security/principal.ts";
 
 const BATCHES = 2_000;
-/** Short ones, so that many fall between what else the machine does. */
+/** Rounds are short so that many of them run without interference from other processes. */
 const ROUNDS = 20_000;
 
 const countErrors = errorCounter(ProduceResponse.shape);
@@ -42,4 +44,4 @@ function countBatches(): number {
 
 const rounds = Array.from({ length: ROUNDS }, countBatches).toSorted((a, b) => a - b);
 const [least, median] = [rounds[ROUNDS / 100]!, rounds[ROUNDS / 2]!];
-console.log(`${least.toFixed(0)} ns a batch undisturbed, ${median.toFixed(0)} ns in the median`);
+console.log(`${least.toFixed(0)} ns per batch at best (p1), ${median.toFixed(0)} ns median`);

@@ -1,9 +1,9 @@
-// What is worked out of measurements: medians with their spread, CPU time per GiB, and what kept a run
-// from going faster.
+// Statistics derived from measurements: medians and ranges, CPU time per GiB, and a run's
+// bottleneck.
 
 import type { Measurement } from "./row.ts";
 
-/** Without a right side the row has nothing to be compared with. */
+/** `right` is absent for rows that measure only one side. */
 export type Pair = { readonly left: Measurement; readonly right?: Measurement };
 
 export type Spread = { readonly min: number; readonly median: number; readonly max: number };
@@ -17,13 +17,13 @@ export function spread(values: readonly number[]): Spread {
 }
 
 const gibibyte = 2 ** 30;
-/** Of less than this, CPU time per GiB says nothing about bytes. */
+/** Below this volume, CPU time per GiB is meaningless. */
 const BYTES_MIN = 4 * 2 ** 20;
 
-/** The name of a figure that every row with a load has: broker CPU seconds per GiB. */
+/** Name of the figure for broker CPU seconds per GiB, which every row with a load has. */
 export const CPU = "CPU per GiB";
 
-/** Broker CPU seconds per GiB of record values, warm-up and all. */
+/** Broker CPU seconds per GiB of record values, including the warm-up. */
 export function cpuPerGiB(measurement: Measurement): number | undefined {
   const { load, brokerCpuSeconds } = measurement;
   if (load === undefined || brokerCpuSeconds === undefined) return undefined;
@@ -31,13 +31,13 @@ export function cpuPerGiB(measurement: Measurement): number | undefined {
   return brokerCpuSeconds / (load.totalBytes / gibibyte);
 }
 
-/** A figure by name; the row's own when there is none. */
+/** Returns the named figure, or the row's main figure if `name` is undefined. */
 export function figureOf(measurement: Measurement, name: string | undefined): number | undefined {
   if (name === undefined) return measurement.value;
   return name === CPU ? cpuPerGiB(measurement) : measurement.notes?.[name];
 }
 
-/** Of each pair that has both figures: the left one to the right one. */
+/** Returns left divided by right for each pair that has both figures. */
 export function ratios(pairs: readonly Pair[], name: string | undefined): readonly number[] {
   return pairs
     .map(({ left, right }) => {
@@ -48,7 +48,10 @@ export function ratios(pairs: readonly Pair[], name: string | undefined): readon
     .filter(Number.isFinite);
 }
 
-/** Cores that the broker kept busy; its CPU time counts from before the warm-up, so that does too. */
+/**
+ * Returns the cores that the broker used. Its CPU time includes the warm-up, so the duration does
+ * too.
+ */
 function brokerShare({ load, brokerCpuSeconds }: Measurement): number {
   if (load === undefined || brokerCpuSeconds === undefined) return 0;
   const measuredBytes = load.mibPerSecond * load.seconds * 2 ** 20;
@@ -57,7 +60,7 @@ function brokerShare({ load, brokerCpuSeconds }: Measurement): number {
 
 export type Limit = {
   readonly by: "client" | "disk" | "cores" | "broker" | "others" | "waiting";
-  /** Medians, in cores. */
+  /** Median usage in cores. */
   readonly client: number;
   readonly broker: number;
   readonly kernel: number;
@@ -65,11 +68,11 @@ export type Limit = {
   readonly diskWait: number;
 };
 
-/** A core that is busier than this has nothing left to give. */
+/** A core is considered saturated above this utilization. */
 const FULL = 0.9;
 const DISK_WAIT_MIN = 0.5;
 
-/** What kept these runs from going faster, told from who used the machine. */
+/** Infers the bottleneck of these runs from the machine's resource usage. */
 export function limitOf(runs: readonly Measurement[], cores: number): Limit {
   const middle = (of: (run: Measurement) => number | undefined): number =>
     spread(runs.map((run) => of(run) ?? 0)).median;

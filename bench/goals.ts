@@ -1,36 +1,36 @@
-// The goals that stand beside the rows, and whether they are met. A goal is about the median: of the
-// ratios of the pairs, or of the left side's own figure.
+// Defines the goals of benchmark rows and checks them. A goal applies to a median: of the pairs'
+// ratios, or of the left side's own figure.
 //
-// Where the client or the disk is the limit, more throughput cannot be had whatever the broker does: what
-// such a row is about is the broker's CPU time, and its throughput need only not fall behind.
+// If the client or the disk is the bottleneck, no broker can raise throughput. Such a row only has
+// to keep up, and is judged by the broker's CPU time.
 
 import type { Limit, Pair } from "./figures.ts";
 import { figureOf, ratios, spread } from "./figures.ts";
 
 export type Goal = {
-  /** A figure by name; the row's own when left out. */
+  /** Figure name. Default: the row's main figure. */
   readonly of?: string;
   readonly measure: "ratio" | "own";
   readonly atLeast?: number;
   readonly atMost?: number;
-  /** What is enough when not the broker is the limit. */
+  /** Lower bound that applies instead when the client or the disk is the bottleneck. */
   readonly atLeastIfLimitedElsewhere?: number;
 };
 
 const named = (of: string | undefined): Pick<Goal, "of"> => (of === undefined ? {} : { of });
 
-/** So many times the other side's figure, or less. */
+/** Goal of at most `atMost` times the other side's figure. */
 export function timesOrLess(atMost: number, of?: string): Goal {
   return { measure: "ratio", atMost, ...named(of) };
 }
 
-/** Of throughput: what the client, or the disk, can take at most is enough. */
+/** Throughput goal. Drops to 0.95 when the client or the disk is the bottleneck. */
 export function throughputTimes(atLeast: number): Goal {
   const atLeastIfLimitedElsewhere = Math.min(atLeast, 0.95);
   return { measure: "ratio", atLeast, atLeastIfLimitedElsewhere };
 }
 
-/** The figure itself, whatever the other side has. */
+/** Absolute goal that ignores the other side. */
 export function orLess(atMost: number, of?: string): Goal {
   return { measure: "own", atMost, ...named(of) };
 }
@@ -39,7 +39,7 @@ export type Verdict = {
   readonly goal: string;
   readonly value: number;
   readonly met: boolean;
-  /** The goal was lowered, since this was the limit. */
+  /** Set if the goal was lowered because of this bottleneck. */
   readonly limitedBy?: "client" | "disk";
 };
 
@@ -58,7 +58,7 @@ export function judge(goal: Goal, pairs: readonly Pair[], { by }: Pick<Limit, "b
   const atLeast = elsewhere ? goal.atLeastIfLimitedElsewhere : goal.atLeast;
   const bound = atLeast === undefined ? `<= ${goal.atMost}` : `>= ${atLeast}`;
   const words = [goal.of, bound].filter((word) => word !== undefined).join(" ");
-  // A figure that is missing (NaN) meets nothing.
+  // A missing figure (NaN) fails every goal.
   const met = atLeast === undefined ? value <= (goal.atMost ?? Number.NaN) : value >= atLeast;
   const text = `${words}${goal.measure === "ratio" ? " x" : ""}`;
   return elsewhere ? { goal: text, value, met, limitedBy: by } : { goal: text, value, met };

@@ -1,5 +1,5 @@
-// A Gofka node as a child process: from the sources for the foreign clients' runners, compiled for
-// benchmarks, since that is what users get.
+// Starts a Gofka node as a child process. Third-party client tests run it from source; benchmarks
+// run the compiled build that users get.
 
 import { existsSync, mkdtempSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -10,24 +10,24 @@ import { launch } from "./broker.ts";
 const root = join(import.meta.dirname, "..");
 
 export type GofkaOptions = {
-  /** 0: the node picks a free one and says which. */
+  /** If 0, the node picks a free port. */
   readonly port?: number;
   readonly dataDirectory?: string;
   readonly workers?: number;
   readonly settings?: Readonly<Record<string, string>>;
   readonly environment?: Readonly<Record<string, string>>;
-  /** Runs dist/ and not src/. */
+  /** Runs dist/ instead of src/. */
   readonly compiled?: boolean;
   readonly pollMs?: number;
   readonly cores?: string;
-  /** Words for Node itself. */
+  /** Arguments for the Node.js executable. */
   readonly nodeArguments?: readonly string[];
 };
 
 export async function startGofka(options: GofkaOptions = {}): Promise<Broker> {
   const dataDirectory = options.dataDirectory ?? mkdtempSync(join(tmpdir(), "gofka-"));
   const main = join(root, options.compiled === true ? "dist/main.js" : "src/main.ts");
-  if (!existsSync(main)) throw new Error(`there is no ${main}: npm run build`);
+  if (!existsSync(main)) throw new Error(`${main} is missing; run npm run build`);
   const port = options.port ?? 0;
   const hosts = options.workers === undefined ? [] : ["--workers", String(options.workers)];
   const settings = Object.entries(options.settings ?? {});

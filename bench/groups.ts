@@ -1,6 +1,7 @@
-// Consumer groups of Gofka against a real Kafka's, in alternating pairs, the same client on both: how soon
-// a group is stable, how many commits go, how late heartbeats are. And what only Gofka has a goal for:
-// memory per idle group, and the replay of a million commits.
+// Compares consumer groups on Gofka and Kafka in alternating pairs, using the same client:
+// rebalance time, commit throughput, and heartbeat latency. Also measures memory per idle group and
+// the replay of a million commits, for Gofka only.
+//
 //   node bench/groups.ts [--rows stable-100,commits] [--pairs 5] [--seconds 5]
 
 import { spawnSync } from "node:child_process";
@@ -26,17 +27,17 @@ const { values: given } = parseArgs({
     pairs: { type: "string", default: "5" },
     seconds: { type: "string", default: "5" },
     workers: { type: "string" },
-    /** From the sources; what users get is compiled. */
+    /** Runs from source instead of the compiled build. */
     sources: { type: "boolean", default: false },
   },
 });
 const seconds = Number(given.seconds);
 const topic = "bench";
 const partitions = 100;
-/** So short that the group and not the clients' patience is measured. */
+/** A short heartbeat interval, so that the clients' waiting doesn't dominate the result. */
 const EAGER_MS = 25;
 const PATIENT_MS = 3_000;
-/** Groups of 100 on each side before anything is measured. */
+/** Number of 100-member groups that warm up each side. */
 const WARM_CROWDS = 20;
 let groups = 0;
 const freshGroup = (): string => `bench-${++groups}`;
@@ -61,7 +62,7 @@ function stableRow(count: number): Row {
     better: "less",
     measure: async (broker) => {
       const tookMs: number[] = [];
-      // One group is a matter of a few milliseconds and of luck.
+      // A single rebalance takes a few noisy milliseconds, so take the median of several.
       for (let samples = Math.max(5, 40 / count); samples > 0; samples--) {
         const { crowd, tookMs: each } = await stable(broker, count);
         crowd.close();
@@ -73,7 +74,7 @@ function stableRow(count: number): Row {
 }
 
 const leaveRow: Row = {
-  name: "one leaves a group of 100, until 99 are stable",
+  name: "one of 100 members leaves, until 99 are stable",
   unit: "ms",
   better: "less",
   measure: async (broker) => {
@@ -86,14 +87,14 @@ const leaveRow: Row = {
     const value = performance.now() - startedMs;
     await left;
     crowd.close();
-    // The last of them hears of it with its next heartbeat, and no broker can tell it sooner.
-    return { value, notes: { "ms beyond the interval of heartbeats": value - EAGER_MS } };
+    // Members only learn of a rebalance from their next heartbeat, which no broker can speed up.
+    return { value, notes: { "ms beyond the heartbeat interval": value - EAGER_MS } };
   },
 };
 
 function commitsRow(what: string, groupIds: () => readonly string[]): Row {
   return {
-    name: `commits of 10 committers, ${what}`,
+    name: `commits from 10 clients, ${what}`,
     unit: "commits/s",
     better: "more",
     measure: async (broker) => {
@@ -105,7 +106,7 @@ function commitsRow(what: string, groupIds: () => readonly string[]): Row {
   };
 }
 
-/** Two members each, on connections of their own, as patient as clients are by default. */
+/** Groups of two members, each with its own connection and the default heartbeat interval. */
 const crowds = new Map<Broker, Crowd[]>();
 
 async function thousandGroups(broker: Broker): Promise<Crowd[]> {
@@ -163,7 +164,7 @@ function gofka(dataDirectory = mkdtempSync(join(scratch, "gofka-"))): Promise<Br
   return startGofka({ compiled: !given.sources, dataDirectory, settings, ...workers });
 }
 
-/** Synced like ours. */
+/** Syncs every write, as Gofka does. */
 function kafka(): Promise<Broker> {
   const directory = mkdtempSync(join(scratch, "kafka-"));
   const synced = { ...settings, "log.flush.interval.messages": "1" };
@@ -175,7 +176,7 @@ async function inPairs(chosen: readonly Row[]): Promise<void> {
   try {
     for (const broker of [left, right]) {
       await load("create", broker.bootstrap, { topic, partitions });
-      // For the JVM's compiler, and for ours.
+      // Warm up both JIT compilers.
       await commitsPerSecond(broker.bootstrap, topic, ["warm-1", "warm-2", "warm-3"], 10);
       for (let i = 0; i < WARM_CROWDS; i++) await leaveRow.measure(broker);
     }
@@ -209,7 +210,7 @@ async function memory(): Promise<void> {
 
 const REPLAYED = 1_000_000;
 
-/** The node is killed: nothing but the log tells it of its groups. */
+/** Kills the node, so that it has to recover its groups from the log. */
 async function replay(): Promise<void> {
   const directory = mkdtempSync(join(scratch, "gofka-"));
   const first = await gofka(directory);
@@ -249,9 +250,9 @@ async function replay(): Promise<void> {
     return `${median.toFixed(0)} (${min.toFixed(0)} .. ${max.toFixed(0)}) ms`;
   });
   console.log(
-    `${REPLAYED} commits, from the start of a killed node's process until they are told:`,
+    `${REPLAYED} commits, from restart after kill -9 until offsets can be fetched:`,
   );
-  console.log(`    ${shown[0]}; more than a node without them takes: ${shown[1]}`);
+  console.log(`    ${shown[0]}; extra over an empty node: ${shown[1]}`);
 }
 
 const alone: Readonly<Record<string, () => Promise<void>>> = { memory, replay };
@@ -259,7 +260,7 @@ const names = given.rows?.split(",") ?? [...Object.keys(rows), ...Object.keys(al
 try {
   const chosen = names.map((name) => rows[name]).filter((row) => row !== undefined);
   const unknown = names.filter((name) => rows[name] === undefined && alone[name] === undefined);
-  if (unknown.length > 0) throw new Error(`no row ${unknown.join()}`);
+  if (unknown.length > 0) throw new Error(`unknown row ${unknown.join()}`);
   if (chosen.length > 0) await inPairs(chosen);
   for (const name of names) await alone[name]?.();
 } finally {

@@ -1,5 +1,6 @@
-// Bytes from one process to another by either way between nodes: gRPC, which has the control lane, and the bulk
-// lane's plain TCP. Messages are packed and unpacked as a node does it. Prints a table in Markdown.
+// Compares the two transports between nodes: gRPC for the control lane and plain TCP for the bulk
+// lane. Messages are encoded and decoded as in a node. Prints a Markdown table.
+//
 //   node bench/lanes.ts [--megabytes 2000] [--pairs 1,2]
 
 import { spawn } from "node:child_process";
@@ -22,7 +23,7 @@ import { memoryDisk } from "../src/storage/memory-disk.ts";
 
 const MEGABYTE = 1e6;
 const host = "127.0.0.1";
-/** As many as a follower lets come before it has answered. */
+/** The number of unacknowledged messages that a follower allows. */
 const IN_FLIGHT = 8;
 const ROUND_TRIPS = 10_000;
 const buffers = new LentBuffers(new BufferPool(8 * PEER_MESSAGE_BYTES_MAX), 64 * 1024);
@@ -31,7 +32,7 @@ const { values: given } = parseArgs({
   options: {
     megabytes: { type: "string", default: "2000" },
     pairs: { type: "string", default: "1,2" },
-    /** Of a process that this one started. */
+    /** Set only for child processes. */
     role: { type: "string" },
     way: { type: "string" },
     port: { type: "string", default: "0" },
@@ -49,7 +50,7 @@ function cpuSeconds(): number {
   return (user + system) / 1e6;
 }
 
-/** Says how much has come; what is small comes back whole. */
+/** Acknowledges each message with its size. */
 function receiving(stream: PeerStream): PeerStreamEvents {
   let before: number | undefined;
   return {
@@ -160,7 +161,7 @@ async function pair(way: string): Promise<Sent> {
 
 async function main(): Promise<void> {
   const megabytes = Number(given.megabytes);
-  console.log("| way | pairs of threads | MB/s | CPU s per GB | round trip of 200 bytes, p50 |");
+  console.log("| transport | process pairs | MB/s | CPU s per GB | round trip of 200 bytes, p50 |");
   console.log("| --- | --- | --- | --- | --- |");
   for (const pairs of given.pairs.split(",").map(Number)) {
     for (const way of ["gRPC", "TCP"]) {

@@ -1,4 +1,4 @@
-// Runs the load generator (bench/load, Go) and reads its one line of JSON.
+// Runs the Go load generator in bench/load and parses its JSON output.
 
 import type { ChildProcess } from "node:child_process";
 import { spawn, spawnSync } from "node:child_process";
@@ -12,10 +12,10 @@ export type LoadResult = {
   readonly recordsPerSecond: number;
   readonly mibPerSecond: number;
   readonly failed: number;
-  /** With the warm-up, if there was one. */
+  /** Includes the warm-up. */
   readonly totalBytes: number;
   readonly clientCpuSeconds: number;
-  /** 1: one core. */
+  /** In cores. */
   readonly clientCpuShare: number;
   readonly p50Ms: number;
   readonly p99Ms: number;
@@ -37,11 +37,11 @@ let built = false;
 export function buildLoad(): void {
   if (built) return;
   const go = spawnSync("go", ["build", "-o", "load", "."], { cwd: directory, stdio: "inherit" });
-  if (go.status !== 0) throw new Error("bench/load does not build");
+  if (go.status !== 0) throw new Error("failed to build bench/load");
   built = true;
 }
 
-/** No row asks for so much; a load that hangs must not hold the machine. */
+/** Kills a load that hangs. No row takes this long. */
 export const LOAD_MS_MAX = 5 * 60_000;
 
 export type LoadOptions = Readonly<Record<string, string | number | boolean>>;
@@ -53,7 +53,7 @@ function flags(options: LoadOptions): string[] {
   );
 }
 
-/** The generator's command line, pinned to `cores` if any are given. */
+/** Returns the generator's command line, pinned to `cores` if given. */
 export function loadCommand(
   mode: string,
   options: LoadOptions,
@@ -65,7 +65,7 @@ export function loadCommand(
 
 type Running = {
   readonly child: ChildProcess;
-  /** All that it said on stdout; rejects with what it said on stderr when it failed. */
+  /** Resolves with stdout, or rejects with stderr if the process fails. */
   readonly said: Promise<string>;
 };
 
@@ -87,14 +87,14 @@ function run(mode: string, bootstrap: string, options: LoadOptions, cores?: stri
   });
   child.on("error", reject);
   child.on("close", (code, signal) => {
-    const why = signal === null ? errors.trim() : `ended by ${signal}`;
+    const why = signal === null ? errors.trim() : `killed by ${signal}`;
     if (code === 0) resolve(out);
     else reject(new Error(`${mode} against ${bootstrap}: ${why}`));
   });
   return { child, said: promise };
 }
 
-/** One run of the generator. What it says on failure becomes the error's message. */
+/** Runs the generator once. If it fails, the error message contains its stderr. */
 export async function load<T = LoadResult>(
   mode: string,
   bootstrap: string,
@@ -105,11 +105,11 @@ export async function load<T = LoadResult>(
 }
 
 export type HeldConnections = {
-  /** Closes them all. */
+  /** Closes all connections. */
   end(): Promise<{ readonly asked: number; readonly failed: number }>;
 };
 
-/** Opens connections and holds them; resolves when they are all open. */
+/** Opens connections and keeps them open. Resolves once all are connected. */
 export async function holdConnections(
   bootstrap: string,
   options: LoadOptions,

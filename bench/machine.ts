@@ -1,5 +1,5 @@
-// The machine that the benchmark runs on: what it is, for the record, and who has used it, so that a
-// row can say what was its limit. Linux, from /proc.
+// Describes the benchmark machine and reads its resource usage from /proc, so that each row can
+// name its bottleneck. Linux only.
 
 import { readdirSync, readFileSync } from "node:fs";
 import { cpus, release, totalmem } from "node:os";
@@ -7,16 +7,18 @@ import { machineCpuSeconds } from "./broker.ts";
 
 export type MachineUsage = {
   readonly atSeconds: number;
-  /** Of all processes and of the kernel. */
+  /** CPU time of all processes and the kernel. */
   readonly cpuSeconds: number;
-  /** Of the kernel's own threads: write-back and the journal of the file system, mostly. */
+  /** CPU time of kernel threads, mostly write-back and file system journaling. */
   readonly kernelThreadsCpuSeconds: number;
-  /** Time in which at least one process waited for a disk; 0 where the kernel does not tell. */
+  /**
+   * Time during which at least one process waited for a disk, or 0 if the kernel doesn't report it.
+   */
   readonly diskWaitSeconds: number;
 };
 
 const ticksPerSecond = 100;
-/** All kernel threads are its children. */
+/** PID of the parent of all kernel threads. */
 const KTHREADD = "2";
 
 function textOf(path: string): string {

@@ -1,7 +1,8 @@
-// Gofka against a real Kafka: the same loads on the same machine, in alternating pairs. What counts are the
-// ratios and their spread; single figures of one machine are not comparable with others.
+// The main benchmark: runs the same loads against Gofka and Kafka in alternating pairs. Compare the
+// ratios and their ranges; absolute numbers don't carry over to other machines.
+//
 //   node bench/main.ts [--rows produce-100,start] [--pairs 5] [--seconds 3] [--minutes 25] [--json FILE]
-//   node bench/main.ts --smoke        a few rows in two minutes, beside bench/recorded.json
+//   node bench/main.ts --smoke        a few rows in two minutes, compared with bench/recorded.json
 
 import { existsSync, mkdtempSync, rmSync } from "node:fs";
 import { availableParallelism, tmpdir } from "node:os";
@@ -20,18 +21,18 @@ import { runTable } from "./table.ts";
 
 const { values: words } = parseArgs({
   options: {
-    /** By name; `produce-*` is all that begin so. */
+    /** Row names. A trailing `*` matches by prefix, as in `produce-*`. */
     rows: { type: "string" },
     pairs: { type: "string" },
     seconds: { type: "string" },
-    /** Load on each broker before anything is measured, for the JVM's compiler. */
+    /** Seconds of warm-up load per broker, for the JIT compilers. */
     warm: { type: "string" },
-    /** For the whole table: rows get fewer pairs rather than more time, but one at least. */
+    /** Time budget for the whole run. Slow rows get fewer pairs, but at least one. */
     minutes: { type: "string" },
     left: { type: "string", default: "gofka" },
     right: { type: "string", default: "kafka" },
     workers: { type: "string" },
-    /** Broker on core 0, client on core 1. */
+    /** Pins the broker to core 0 and the client to core 1. */
     pin: { type: "boolean", default: false },
     json: { type: "string" },
     list: { type: "boolean", default: false },
@@ -53,7 +54,7 @@ const names = given.rows.split(",").flatMap((name) => {
   const found = Object.keys(rows).filter((key) =>
     name.endsWith("*") ? key.startsWith(name.slice(0, -1)) : key === name,
   );
-  if (found.length === 0) throw new Error(`no row ${name}; rows: ${Object.keys(rows).join(", ")}`);
+  if (found.length === 0) throw new Error(`unknown row ${name}; rows: ${Object.keys(rows).join(", ")}`);
   return found;
 });
 
@@ -114,14 +115,14 @@ async function main(): Promise<void> {
 
 function compare(recorded: Readonly<Record<string, RecordedRow>>): void {
   const file = join(import.meta.dirname, "recorded.json");
-  if (!existsSync(file)) return console.log(`there is no ${file} to compare with`);
+  if (!existsSync(file)) return console.log(`nothing to compare with: ${file} is missing`);
   const before = readRecorded(file);
   const falls = fallen(recorded, before.rows);
   for (const fall of falls) console.log(fallText(fall));
-  if (falls.length === 0) console.log(`no ratio has fallen by a fifth since ${before.at}`);
+  if (falls.length === 0) console.log(`no ratio has regressed by more than 20% since ${before.at}`);
 }
 
-/** What was promised and is not so, at the end, where it is seen. */
+/** Lists the missed goals at the end, where they are easy to see. */
 function summarize(recorded: Readonly<Record<string, RecordedRow>>): void {
   const all = Object.entries(recorded).flatMap(([key, { goals }]) =>
     goals.map((verdict) => ({ key, verdict })),
@@ -133,5 +134,5 @@ function summarize(recorded: Readonly<Record<string, RecordedRow>>): void {
 
 if (given.list) for (const name of names) console.log(`${name.padEnd(18)} ${rows[name]!.name}`);
 else await main();
-// Whatever a failed row may have left open must not keep the machine's other users waiting.
+// Exit even if a failed row left handles open.
 process.exit();

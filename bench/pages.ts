@@ -1,4 +1,4 @@
-// What pages show of measurements: the table of a recorded run, and sections that a tool replaces.
+// Writes benchmark results into docs/PERFORMANCE.md.
 
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
@@ -9,7 +9,7 @@ import { figure, shown } from "./report.ts";
 
 export const performancePage = join(import.meta.dirname, "../docs/PERFORMANCE.md");
 
-/** Between `<!-- name -->` and `<!-- /name -->`. */
+/** Replaces the text between `<!-- name -->` and `<!-- /name -->`. */
 export function withSection(page: string, name: string, content: string): string {
   const [from, to] = [`<!-- ${name} -->`, `<!-- /${name} -->`];
   const [start, end] = [page.indexOf(from), page.indexOf(to)];
@@ -39,7 +39,7 @@ function cells({ name, unit, figures, limit, goals }: RecordedRow): readonly str
   ];
 }
 
-/** As Markdown. */
+/** Renders a recorded run as a Markdown table. */
 export function recordedTable({ rows, labels, machine, at, seconds }: Recorded): string {
   const head = ["row", "ratio", labels.join(" to "), `broker ${CPU}, ratio`, "limit", "goals"];
   const lines = [head, head.map(() => "---"), ...Object.values(rows).map(cells)];

@@ -1,4 +1,5 @@
-// Makes the pictures and the table of docs/PERFORMANCE.md from the record of a run.
+// Generates the charts and the results table in docs/PERFORMANCE.md from a recorded run.
+//
 //   node bench/pictures.ts [bench/recorded.json]
 
 import { mkdirSync, writeFileSync } from "node:fs";

@@ -1,5 +1,5 @@
-// The record of a run: all pairs, their spreads, the verdicts and the machine, as the JSON that the smoke
-// run is compared with and the pictures are made from.
+// Reads and writes a recorded run as JSON: all pairs, their ranges, the verdicts and the machine.
+// The smoke run is compared with it, and the charts are drawn from it.
 
 import { readFileSync, writeFileSync } from "node:fs";
 import type { Limit, Pair, Spread } from "./figures.ts";
@@ -21,7 +21,7 @@ export type RecordedRow = {
   readonly better: "more" | "less";
   readonly method?: string;
   readonly limit: Limit;
-  /** By name; "" is the row's own. */
+  /** Keyed by name. The empty string is the row's main figure. */
   readonly figures: Readonly<Record<string, RecordedFigure>>;
   readonly goals: readonly Verdict[];
   readonly pairs: readonly Pair[];
@@ -77,13 +77,13 @@ export function recordRow(row: Row, pairs: readonly Pair[], cores: number): Reco
   };
 }
 
-/** Five digits say more than was measured. */
+/** Rounds to five significant digits, which is already more than the measurements' precision. */
 function short(_key: string, value: unknown): unknown {
   if (typeof value !== "number" || Number.isInteger(value)) return value;
   return Number(value.toPrecision(5));
 }
 
-/** A line for each row, so that a diff shows which were measured anew. */
+/** Writes one line per row, so a diff shows which rows were measured again. */
 export function writeRecorded(file: string, { rows, ...about }: Recorded): void {
   const head = JSON.stringify(about, short, 1).replace(/\n\}$/, ",");
   const lines = Object.entries(rows).map(

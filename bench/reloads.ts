@@ -1,6 +1,6 @@
-// A hundred times a listener's certificate is replaced, every tenth time by a file that cannot be used, while clients
-// write records and others come and go all the time. No connection may fail, and each shows the newest certificate
-// that was good, or the one before while the node has not looked yet.
+// Replaces a listener's certificate 100 times while clients produce, connect and disconnect. Every
+// tenth replacement is an invalid file. No connection may fail, and the node must keep serving the
+// latest valid certificate that it has loaded.
 //
 //   node bench/reloads.ts [--times 100]
 
@@ -18,7 +18,7 @@ import { load } from "./load.ts";
 const { values: given } = parseArgs({ options: { times: { type: "string", default: "100" } } });
 const BAD_EVERY = 10;
 const CALLERS = 4;
-/** Files are looked at every second, and settle for a fifth of one. */
+/** The node polls the file every second and waits 200 ms for it to settle. */
 const TAKEN_WITHIN_MS = 10_000;
 const apiVersions = Buffer.from("0000000a00120000000000070000", "hex");
 
@@ -28,7 +28,7 @@ const store = join(scratch, "node.pem");
 const trusted = join(scratch, "authority.pem");
 writeFileSync(trusted, authority.certificate);
 
-/** As certificates are renewed: a whole file takes the place of the old one. */
+/** Replaces the file atomically, as certificate renewal tools do. */
 function replace(text: string): void {
   writeFileSync(`${store}.new`, text);
   renameSync(`${store}.new`, store);
@@ -42,11 +42,11 @@ function renew(): void {
   replace(keyPem(identity) + identity.certificate);
 }
 
-/** One client: a handshake, a question, its answer. Resolves with the certificate that it was shown. */
+/** Connects and sends one request. Resolves with the server's certificate. */
 function call(port: number): Promise<string> {
   return new Promise((resolve, reject) => {
     const socket = connect({ host: "127.0.0.1", port, ca: authority.certificate });
-    socket.setTimeout(10_000, () => socket.destroy(new Error("no answer in 10 s")));
+    socket.setTimeout(10_000, () => socket.destroy(new Error("no response in 10 s")));
     socket.once("secureConnect", () => socket.write(apiVersions));
     socket.once("data", () => {
       const shown = socket.getPeerX509Certificate()!.toString();
@@ -54,7 +54,7 @@ function call(port: number): Promise<string> {
       resolve(shown.replaceAll(/\s/g, ""));
     });
     socket.once("error", reject);
-    socket.once("close", () => reject(new Error("closed without an answer")));
+    socket.once("close", () => reject(new Error("closed without a response")));
   });
 }
 
@@ -113,7 +113,7 @@ try {
     renew();
     const fromMs = performance.now();
     while ((await call(securePort)) !== newest) {
-      if (performance.now() - fromMs > TAKEN_WITHIN_MS) throw new Error("it is not used");
+      if (performance.now() - fromMs > TAKEN_WITHIN_MS) throw new Error("the node didn't load the new certificate");
       await sleep(20);
     }
     takenMs.push(performance.now() - fromMs);
@@ -131,7 +131,7 @@ try {
     failed: failures.length,
     certificatesSeen: certificates.size,
     "ms until used, median": Math.round(sorted[sorted.length >> 1]!),
-    "ms until used, most": Math.round(sorted.at(-1)!),
+    "ms until used, max": Math.round(sorted.at(-1)!),
     recordsWritten: written.records,
     recordsFailed: written.failed,
     moreMiB: Math.round(usageOf(broker.pid).residentMiB - before),

@@ -1,10 +1,11 @@
-// A topic with three replicas on three nodes of this machine, beside three of a real Kafka: acks=all and
-// `min.insync.replicas=2`, as fast as it goes, at a steady rate, and one record at a time; what the three take
-// of CPU and memory meanwhile; how long partitions have no leader when one is killed.
+// Compares replicated topics on three local nodes of Gofka and of Kafka, with acks=all and
+// `min.insync.replicas=2`. Measures throughput, CPU time, memory, latency at a steady rate and with
+// one record in flight, and failover time after a node is killed.
+//
 //   npm run build && node bench/replicated.ts [--pairs 3] [--only gofka] [--mib 1024] [--seconds 10] [--rows 1k,rate]
 //
-// Throughput rows send an amount, after half as much for warming up, and not for a time: where others use the machine
-// a run by time has few bytes, and its CPU time per GiB is mostly that of compilers.
+// Throughput rows send a fixed amount of data, after half that amount as warm-up. On a busy
+// machine, a timed run would send so little that JIT compilation dominates its CPU time per GiB.
 
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -84,7 +85,7 @@ class Side {
     const { mibPerSecond, cpu } = await this.#load("produce", topic, { recordBytes, records });
     this.figures[`${row}: MiB/s`] = mibPerSecond;
     this.figures[`${row}: CPU s per GiB`] = cpu;
-    this.figures[`${row}: memory of the three, MiB`] = this.#nodes.pssMiB();
+    this.figures[`${row}: total memory, MiB`] = this.#nodes.pssMiB();
   }
 
   async latency(): Promise<void> {
@@ -100,7 +101,7 @@ class Side {
     this.figures["one in flight, end to end: p99 ms"] = one.p99Ms;
   }
 
-  /** One that doesn't lead the quorum. */
+  /** Kills a node other than the quorum leader. */
   async kill(): Promise<void> {
     await this.#create("many", KILLED_PARTITIONS);
     const producer = this.#client.producer();

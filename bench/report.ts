@@ -1,5 +1,5 @@
-// Turns pairs of measurements into what the benchmark prints: ratios with their spread, both sides'
-// figures, CPU seconds per GiB, what was the limit, and which goals are met.
+// Formats measurements for the console: ratios and ranges, both sides' figures, CPU seconds per
+// GiB, the bottleneck, and the goals.
 
 import type { Limit, Pair, Spread } from "./figures.ts";
 import { CPU, cpuPerGiB, limitOf, ratios, spread } from "./figures.ts";
@@ -21,18 +21,18 @@ export function shown({ min, median, max }: Spread): string {
 }
 
 const limits: Readonly<Record<Limit["by"], string>> = {
-  others: "the machine was busy with other things",
+  others: "other processes",
   cores: "all cores",
   client: "client",
   broker: "broker",
   disk: "disk",
-  waiting: "none of them: waiting",
+  waiting: "nothing saturated",
 };
 
 function limitText(runs: readonly Measurement[], cores: number): string {
   const { by, client, broker, kernel, others, diskWait } = limitOf(runs, cores);
   const used = [client, broker, kernel, others].map((share) => share.toFixed(2));
-  const shares = `cores: client ${used[0]}, broker ${used[1]}, kernel's own ${used[2]}, others ${used[3]}`;
+  const shares = `cores: client ${used[0]}, broker ${used[1]}, kernel threads ${used[2]}, others ${used[3]}`;
   return `${limits[by]} (${shares}; waiting for the disk ${(100 * diskWait).toFixed(0)} %)`;
 }
 

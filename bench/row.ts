@@ -1,5 +1,5 @@
-// What a row of the benchmark is: something done to a broker, the figures that come of it, and the
-// goals that stand beside them. The rows themselves are in rows/, one room for each kind of load.
+// Types and helpers for benchmark rows. A row is a load, the figures that it measures, and their
+// goals. The rows are defined in rows/, with one file per kind of load.
 
 import type { Broker } from "./broker.ts";
 import type { Goal } from "./goals.ts";
@@ -11,18 +11,18 @@ export type StartOptions = {
   readonly directory?: string;
   readonly port?: number;
   readonly pollMs?: number;
-  /** Of a Gofka node; Kafka has none. */
+  /** Number of worker threads. Gofka only. */
   readonly workers?: number;
 };
 
-/** When a record is acknowledged: from the page cache, Kafka's default, or once it is on the disk. */
+/** When a record is acknowledged: once it's in the page cache (Kafka's default) or on disk. */
 export type Durability = "page cache" | "synced";
 
-/** One of the two brokers that are compared. */
+/** A broker under comparison. */
 export type Side = {
   readonly label: string;
   readonly start: (options: StartOptions) => Promise<Broker>;
-  /** What topics are made with, so that both sides acknowledge at the same point. */
+  /** Returns the topic configs that give this side the requested durability. */
   readonly topicConfigs: (durability: Durability) => string;
 };
 
@@ -33,17 +33,17 @@ export type Settings = {
 };
 
 export type Measurement = {
-  /** The row's own figure. */
+  /** The row's main figure. */
   readonly value: number;
-  /** Other figures, shown beside it. */
+  /** Secondary figures. */
   readonly notes?: Readonly<Record<string, number>>;
   readonly load?: LoadResult;
   readonly brokerCpuSeconds?: number;
-  /** Cores of kernel threads: most of it is write-back, which no process is charged for. */
+  /** Cores used by kernel threads. Mostly write-back, which isn't charged to any process. */
   readonly kernelCores?: number;
-  /** Cores that other processes had. */
+  /** Cores used by other processes. */
   readonly othersCores?: number;
-  /** Share of the time in which somebody waited for a disk. */
+  /** Share of the time during which some process waited for a disk. */
   readonly diskWait?: number;
 };
 
@@ -51,27 +51,27 @@ export type Common = {
   readonly name: string;
   readonly unit: string;
   readonly better: "more" | "less";
-  /** How the load is made: client, linger, batches, acks, partitions. */
+  /** Description of the load: client, linger, batches, acks, partitions. */
   readonly method?: string;
   readonly goals?: readonly Goal[];
 };
 
-/** A row over brokers that are up all the time. */
+/** A row that runs against the shared, warmed-up brokers. */
 export type SteadyRow = Common & {
   readonly kind: "steady";
-  /** Once for each broker, before the first pair. */
+  /** Runs once per broker, before the first pair. */
   readonly prepare?: (side: Side, broker: Broker, settings: Settings) => Promise<void>;
   readonly measure: (side: Side, broker: Broker, settings: Settings) => Promise<Measurement>;
 };
 
-/** A row about processes of its own. */
+/** A row that starts its own brokers. */
 export type ProcessRow = Common & {
   readonly kind: "process";
-  /** There is nothing to compare it with: what it is that is measured alone. */
+  /** Set if the row has only one side, to that side's label. */
   readonly alone?: string;
-  /** A run takes so many times as long as one of another row: its share of the time given. */
+  /** The row's share of the time budget, relative to other rows. Default: 1. */
   readonly weight?: number;
-  /** Makes what every run of the row begins from; returns the directory. */
+  /** Prepares the data directory that every run starts from, and returns it. */
   readonly prepare?: (side: Side) => Promise<string>;
   readonly measure: (side: Side, directory: string, settings: Settings) => Promise<Measurement>;
 };
@@ -92,7 +92,7 @@ export async function createTopic(
   await load("create", broker.bootstrap, { topic, partitions, configs });
 }
 
-/** Runs a load and notes who used the machine meanwhile. */
+/** Runs a load and records the machine's resource usage during it. */
 export async function measured(
   broker: Broker,
   run: () => Promise<LoadResult>,
@@ -105,7 +105,7 @@ export async function measured(
   const after = machineUsage();
   const brokerCpuSeconds = broker.usage().cpuSeconds - brokerBefore;
   const seconds = after.atSeconds - before.atSeconds;
-  // A kernel thread that has ended takes its time with it.
+  // The total can drop, because a kernel thread's time disappears when it exits.
   const kernel = Math.max(0, after.kernelThreadsCpuSeconds - before.kernelThreadsCpuSeconds);
   const known = brokerCpuSeconds + result.clientCpuSeconds + kernel;
   const others = after.cpuSeconds - before.cpuSeconds - known;
@@ -119,7 +119,7 @@ export async function measured(
   };
 }
 
-/** The same by our own generator. */
+/** Calls `measured` with our own load generator. */
 export function measuredLoad(
   broker: Broker,
   value: (result: LoadResult) => number,

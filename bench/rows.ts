@@ -1,4 +1,4 @@
-// All rows of the benchmark by name, in the order in which they run: see row.ts for what one is.
+// All benchmark rows by name, in the order they run. See row.ts for the types.
 
 import type { Rows } from "./row.ts";
 import { connectionRows } from "./rows/connections.ts";

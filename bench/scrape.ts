@@ -1,5 +1,6 @@
-// What a scrape of many partitions costs: how long it takes, how long a client waits meanwhile, and what each thread of
-// the node works for it. Where nobody scrapes tells how busy the machine is with other things.
+// Measures a metrics scrape of a node with many partitions: its duration, client latency during it,
+// and CPU time per thread. The "no scrape" column is the baseline.
+//
 //   node bench/scrape.ts [PARTITIONS] [SCRAPES]
 
 import { fork } from "node:child_process";
@@ -12,12 +13,12 @@ import type { Scraped } from "./scrape/outsiders.ts";
 import { answerOf, begin } from "./scrape/outsiders.ts";
 
 const PER_TOPIC = 10;
-/** A reading is used again within a second. */
+/** The node caches its metrics for a second, so wait longer than that. */
 const PAUSE_MS = 1_100;
-/** About as long as a scrape, to see what a client waits without one. */
+/** Length of a baseline measurement, about as long as a scrape. */
 const REST_MS = 100;
 
-/** A record in each partition. */
+/** Writes one record to each partition. */
 async function writeToAll(producer: Producer, partitions: number): Promise<void> {
   const value = Buffer.from("a record");
   const written = Array.from({ length: partitions }, (_, at) => {
@@ -43,8 +44,8 @@ async function measure(partitions: number, scrapes: number): Promise<void> {
     await sleep(PAUSE_MS);
     await figures.watch(column, async () => {
       const scraped = await answerOf<Scraped>(scraper, encoding);
-      figures.note(column, "a scrape", scraped.ms);
-      if (scraped.collectedMs !== null) figures.note(column, "of it asking", scraped.collectedMs);
+      figures.note(column, "scrape time", scraped.ms);
+      if (scraped.collectedMs !== null) figures.note(column, "collection time", scraped.collectedMs);
       bytes = scraped.bytes;
     });
   };

@@ -1,4 +1,4 @@
-// The brokers that can be compared, each with what its topics need to be as durable as the other's.
+// The brokers that can be compared, with the topic configs that make them equally durable.
 
 import { mkdtempSync, readFileSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -9,25 +9,25 @@ import { startKafka } from "./peer/kafka.ts";
 import type { Durability, Side } from "./row.ts";
 
 export type SideOptions = {
-  /** Where data directories are made. */
+  /** Parent directory for data directories. */
   readonly scratch: string;
-  /** Of a Gofka node, where the row does not say. */
+  /** Worker threads for a Gofka node, unless the row overrides it. */
   readonly workers: number | undefined;
-  /** Cores of the broker, as taskset takes them. */
+  /** Cores for the broker, in taskset syntax. */
   readonly cores: string | undefined;
 };
 
-/** Files of a topic deleted go soon, so that rows do not fill each other's disk. */
+/** Remove deleted topics' files quickly, so rows don't fill the disk. */
 const common = "file.delete.delay.ms=1000";
 
 const given = <K extends string, V>(name: K, value: V | undefined): Partial<Record<K, V>> =>
   value === undefined ? {} : ({ [name]: value } as Record<K, V>);
 
-/** What a node is given that runs for long: the bench measures what is shipped. */
+/** Returns the environment from the systemd unit, so the benchmark measures what we ship. */
 export function environmentOfService(): Readonly<Record<string, string>> {
   const unit = readFileSync(join(import.meta.dirname, "../deploy/gofka.service"), "utf8");
   const lines = unit.matchAll(/^Environment=([^=\s]+)=(.*)$/gm);
-  // systemd has a folder for what may be lost.
+  // `%C` is systemd's cache directory.
   const expanded = (value: string): string => value.replace("%C", tmpdir());
   return Object.fromEntries(Array.from(lines, ([, name, value]) => [name!, expanded(value!)]));
 }
@@ -35,7 +35,7 @@ export function environmentOfService(): Readonly<Record<string, string>> {
 const gofka = (label: string, options: SideOptions): Side =>
   gofkaIn(environmentOfService(), label, options);
 
-/** As `npx gofka start` begins it: nothing is said to Node. */
+/** Gofka as `npx gofka start` runs it, with no Node.js options. */
 const gofkaByHand = (label: string, options: SideOptions): Side => gofkaIn({}, label, options);
 
 function gofkaIn(
@@ -80,7 +80,7 @@ const makers: Readonly<Record<string, (label: string, options: SideOptions) => S
   kafka,
 };
 
-/** Whatever the side starts is kept in `started`, so that a row that fails leaves nothing running. */
+/** Adds every broker that the side starts to `started`, so a failed row can be cleaned up. */
 export function sideOf(
   which: string,
   label: string,
@@ -88,7 +88,7 @@ export function sideOf(
   started: Broker[],
 ): Side {
   const make = makers[which];
-  if (make === undefined) throw new Error(`${which}: compare ${Object.keys(makers).join(" or ")}`);
+  if (make === undefined) throw new Error(`unknown side ${which}; use ${Object.keys(makers).join(" or ")}`);
   const side = make(label, options);
   return {
     ...side,

@@ -1,5 +1,5 @@
-// The load against a sink that speaks the protocol and keeps nothing: what the client can do at most, and
-// how long what it sends is under way when no broker holds it up.
+// Runs a load against a sink that speaks Kafka's protocol and discards everything. This measures
+// the client's own maximum throughput and minimum latency.
 
 import { launch } from "./broker.ts";
 import type { LoadOptions, LoadResult } from "./load.ts";

@@ -1,8 +1,9 @@
-// A long run at half of what a node can take: whether memory, descriptors or latency grow with time.
+// Soak test: checks whether memory, file descriptors or latency grow during a long run.
+//
 //   node bench/soak.ts [--minutes 60] [--share 0.5] [--record-bytes 1024] [--json FILE]
 //
-// First the most that goes is measured, then a steady share of it is sent, in turns of half a minute with
-// a fresh client each; every tenth turn reads all that retention has left. Prints a line for each turn and
+// Measures the maximum rate, then sends a share of it in 30-second intervals, each with a new
+// client. Every tenth interval also reads all retained records. Prints a line per interval and
 // draws docs/pictures/soak.svg.
 
 import { mkdirSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from "node:fs";
@@ -27,7 +28,7 @@ const { values: given } = parseArgs({
 const recordBytes = Number(given["record-bytes"]);
 const topic = "soak";
 const TURN_SECONDS = 30;
-/** Some hundred MiB a partition: each turn rolls segments and drops some. */
+/** Retains 256 MiB per partition, so every interval rolls and deletes segments. */
 const configs = [
   "gofka.flush.policy=os",
   "segment.bytes=67108864",
@@ -64,7 +65,7 @@ async function turn(broker: Broker, rate: number, startedMs: number): Promise<Tu
   };
 }
 
-/** After each turn: what is interrupted after most of an hour has that to show. */
+/** Saves the results after every interval, so an interrupted run isn't lost. */
 function keep(run: Omit<Soak, "at">): void {
   const record: Soak = { at: new Date().toISOString(), ...run };
   if (given.json !== undefined) writeFileSync(given.json, `${JSON.stringify(record, null, 2)}\n`);
@@ -98,7 +99,7 @@ try {
     );
     if (turns.length % 10 === 0) {
       const { records } = await load("consume", broker.bootstrap, { topic });
-      console.log(`    ${records} records are left to be read`);
+      console.log(`    ${records} records are retained`);
     }
   }
 } finally {

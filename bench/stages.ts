@@ -1,9 +1,10 @@
-// What each stage of a node costs: CPU time, copies, allocations and system calls per batch, told from a
-// node that runs from its sources under load, once for each kind of measurement so that none disturbs
-// another. Prints tables in Markdown and draws flame graphs.
+// Breaks down a node's cost per batch by stage: CPU time, copies, allocations and system calls. The
+// node runs from source, once per kind of measurement so that they don't affect each other. Prints
+// Markdown tables and draws flame graphs.
+//
 //   node bench/stages.ts [--loads produce-1k,consume-1k] [--seconds 5] [--workers 1] [--publish]
-//     [--json FILE]      what it came to, for a later run's
-//     [--before FILE]    which shows it beside its own
+//     [--json FILE]      saves the results
+//     [--before FILE]    shows saved results next to the new ones
 
 import { spawn, spawnSync } from "node:child_process";
 import {
@@ -40,7 +41,7 @@ const { values: given } = parseArgs({
     seconds: { type: "string", default: "5" },
     workers: { type: "string", default: "1" },
     policy: { type: "string", default: "group" },
-    /** Puts the tables into docs/PERFORMANCE.md and flame graphs into docs/pictures. */
+    /** Writes the tables to docs/PERFORMANCE.md and the flame graphs to docs/pictures. */
     publish: { type: "boolean", default: false },
     json: { type: "string" },
     before: { type: "string" },
@@ -57,11 +58,11 @@ const pictures = join(import.meta.dirname, "../docs/pictures");
 
 type Load = {
   readonly title: string;
-  /** Before anything is measured: makes the code hot. */
+  /** Warms up the node before the measurement. */
   readonly before: (broker: Broker) => Promise<unknown>;
   readonly during: (broker: Broker) => Promise<unknown>;
   readonly partitions: number;
-  /** What was produced before is what is read: it is counted, not what comes on top. */
+  /** The load reads existing batches, so count those instead of new ones. */
   readonly reads?: boolean;
 };
 
@@ -102,7 +103,10 @@ const loads: Readonly<Record<string, Load>> = {
 
 type Watched = { readonly results: readonly unknown[]; readonly of: Batches };
 
-/** One node under one load with one probe; `watch` begins and ends what is outside of the node. */
+/**
+ * Runs a node under one load with one probe. `watch` starts an external observer and returns its
+ * stop function.
+ */
 async function under(
   what: Load,
   probe: string,
@@ -138,7 +142,7 @@ async function under(
   }
 }
 
-/** One file for each worker thread, and one for the main thread. */
+/** Waits for the probe's output: one file per worker thread and one for the main thread. */
 async function written(directory: string, probe: string, workers: number): Promise<unknown[]> {
   for (let waits = 0; ; waits++) {
     const files = readdirSync(directory).filter((name) => /^\w+-\d+\.json$/.test(name));
@@ -147,7 +151,7 @@ async function written(directory: string, probe: string, workers: number): Promi
         (name) => JSON.parse(readFileSync(join(directory, name), "utf8")) as unknown,
       );
     }
-    if (waits > 200) throw new Error(`the threads did not write what ${probe} saw`);
+    if (waits > 200) throw new Error(`timed out waiting for the ${probe} probe's output`);
     await sleep(50);
   }
 }
@@ -217,7 +221,7 @@ async function stagesOf(name: string, what: Load): Promise<string> {
 const texts: string[] = [];
 for (const name of given.loads?.split(",") ?? Object.keys(loads)) {
   const what = loads[name];
-  if (what === undefined) throw new Error(`no load ${name}: ${Object.keys(loads).join(", ")}`);
+  if (what === undefined) throw new Error(`unknown load ${name}; loads: ${Object.keys(loads).join(", ")}`);
   texts.push(await stagesOf(name, what));
 }
 if (given.json !== undefined) writeFileSync(given.json, `${JSON.stringify(times, null, 2)}\n`);

@@ -1,5 +1,5 @@
-// gofka/streams beside Kafka Streams, on the same broker and the same cores, in alternating pairs: records a second, CPU time
-// and memory of the application, how long a start takes until there is a result, and how long a restore.
+// Compares gofka/streams with Kafka Streams in alternating pairs, on the same broker and cores:
+// throughput, CPU time, memory, time to the first result, and restore time.
 //
 //   node bench/streams.ts [--rows map,word-count,windowed-count,restore] [--pairs 3] [--records 1000000] [--broker kafka]
 
@@ -25,10 +25,10 @@ const { values: given } = parseArgs({
     pairs: { type: "string", default: "3" },
     records: { type: "string", default: "1000000" },
     broker: { type: "string", default: "gofka" },
-    /** A folder for CPU profiles of gofka/streams. */
+    /** Directory for CPU profiles of gofka/streams. */
     profiles: { type: "string" },
     sides: { type: "string", default: "gofka,kafka" },
-    /** Of the applications, as taskset takes them. */
+    /** Cores for the applications, in taskset syntax. */
     cores: { type: "string" },
   },
 });
@@ -37,7 +37,7 @@ const FILL_AT_ONCE = 5_000;
 type Figures = Readonly<Record<string, number>>;
 type Row = { readonly workload: Workload; readonly share: number };
 
-/** `share`: of the records that are asked for. */
+/** `share` scales the `--records` option for that row. */
 const rows: Readonly<Record<string, Row>> = {
   map: { workload: "map", share: 1 },
   "word-count": { workload: "word-count", share: 0.3 },
@@ -45,10 +45,10 @@ const rows: Readonly<Record<string, Row>> = {
   restore: { workload: "table", share: 0.1 },
 };
 
-/** At most, or (records a second) at least, so many times the figure of Kafka Streams. */
+/** Goals as ratios to Kafka Streams: a minimum for records/s, a maximum for the rest. */
 const goals: Readonly<Record<string, number>> = {
   "records/s": 0.7,
-  "CPU us a record": 1.2,
+  "CPU us per record": 1.2,
   "ms to the first result": 0.3,
   "peak MiB": 0.4,
 };
@@ -63,7 +63,7 @@ async function fill(client: Client, workload: Workload, records: number): Promis
   }
 }
 
-/** When somebody can read the next result. */
+/** Returns the time at which a consumer receives the next output record. */
 async function firstResult(client: Client): Promise<number> {
   const offset = await client.offsetAt("output", 0, -1);
   const consumer = client.consumer([{ topic: "output", partition: 0, offset }]);
@@ -73,7 +73,7 @@ async function firstResult(client: Client): Promise<number> {
 
 const figuresOf = ({ workMs, cpuSeconds, peakMiB }: Timed, records: number): Figures => ({
   "records/s": (records / workMs) * 1_000,
-  "CPU us a record": (cpuSeconds / records) * 1e6,
+  "CPU us per record": (cpuSeconds / records) * 1e6,
   "peak MiB": peakMiB,
 });
 
@@ -103,7 +103,8 @@ async function measure(
     rmSync(stateDirectory, { recursive: true });
     const start = (): Promise<Timed> => run(command, { ...application, records: 0 }, started);
     const { restoreMs, runningMs, cpuSeconds } = await start();
-    // Who does not say how long it took is started once more, with nothing to restore.
+    // If the application doesn't report its restore time, subtract a second start with nothing to
+    // restore.
     return {
       ...figures,
       "ms to restore": restoreMs ?? runningMs - (await start()).runningMs,

@@ -1,5 +1,5 @@
-// Runs rows of the benchmark in alternating pairs, within a time if one is given. Brokers of steady rows
-// are up all the while and warm; rows about processes start their own.
+// Runs benchmark rows in alternating pairs, within an optional time budget. Steady rows share two
+// warmed-up brokers; process rows start their own.
 
 import { spawnSync } from "node:child_process";
 import { rmSync } from "node:fs";
@@ -11,11 +11,11 @@ import type { Measurement, ProcessRow, Row, Settings, Side, SteadyRow } from "./
 export type TableOptions = {
   readonly left: Side;
   readonly right: Side;
-  /** All that the sides have started. */
+  /** Every broker that the sides have started. */
   readonly started: Broker[];
   readonly settings: Settings;
   readonly pairs: number;
-  /** For everything; 0: however long it takes. Each row gets its share, and at least one pair. */
+  /** Total time budget, or 0 for no limit. Each row gets its share and runs at least one pair. */
   readonly minutes: number;
   readonly done: (key: string, row: Row, pairs: readonly Pair[]) => void;
   readonly failed: (key: string, row: Row, error: unknown) => void;
@@ -26,7 +26,7 @@ export type Chosen = readonly (readonly [key: string, row: Row])[];
 
 const weightOf = (row: Row): number => (row.kind === "process" ? (row.weight ?? 1) : 1);
 
-/** Shares out the time that is left among the rows that are left, by their weight. */
+/** Divides the remaining time among the remaining rows by weight. */
 export class Budget {
   private readonly endMs: number;
   private left: number;
@@ -38,7 +38,10 @@ export class Budget {
     this.left = rows.reduce((sum, row) => sum + weightOf(row), 0);
   }
 
-  /** Until when the row may begin another pair that lasts as long as its longest. */
+  /**
+   * Allots the row its share. The returned function checks whether another pair of that length
+   * fits.
+   */
   take(row: Row): (pairMs: number) => boolean {
     const weight = weightOf(row);
     const now = this.nowMs();
@@ -48,7 +51,7 @@ export class Budget {
   }
 }
 
-/** Lets the disk finish what the run before has left behind. */
+/** Flushes the previous run's writes to disk. */
 function settle(): void {
   spawnSync("sync");
 }
@@ -88,7 +91,7 @@ class Table {
       for (const side of [left, right]) {
         const broker = await side.start({ port: 0 });
         brokers.set(side, broker);
-        told(`${side.label}: first answer after ${broker.firstAnswerMs.toFixed(0)} ms`);
+        told(`${side.label}: first response after ${broker.firstAnswerMs.toFixed(0)} ms`);
         await warmUp(broker, settings);
       }
       for (const [key, row] of chosen) {
@@ -120,7 +123,7 @@ class Table {
     for (const directory of directories.values()) rmSync(directory, { recursive: true });
   }
 
-  /** A row that fails is told of and does not end the others. */
+  /** Reports a failed row without stopping the others. */
   private async guarded(key: string, row: Row, run: () => Promise<readonly Pair[]>): Promise<void> {
     try {
       this.options.done(key, row, await run());

@@ -1,5 +1,5 @@
-// What TLS costs: records of 1 KiB written and read over TLS 1.3, Gofka against a real Kafka, in alternating pairs.
-// Both show the same certificate, and have a listener without TLS as well: `--plain` measures by that one.
+// Compares Gofka and Kafka over TLS 1.3 in alternating pairs, producing and consuming 1 KiB
+// records. Both use the same certificate. `--plain` measures their plaintext listeners instead.
 //
 //   node bench/tls.ts [--rows produce,consume] [--pairs 5] [--seconds 5] [--plain] [--left gofka] [--right kafka]
 
@@ -33,7 +33,7 @@ const { values: given } = parseArgs({
 });
 
 const RECORD_BYTES = 1_024;
-/** What is there to be read for each second of the measurement. */
+/** Bytes to write beforehand for each second of measurement. */
 const FILL_BYTES_PER_SECOND = 200 * 2 ** 20;
 
 const scratch = mkdtempSync(join(tmpdir(), "gofka-bench-tls-"));
@@ -127,11 +127,11 @@ const sides: Secured[] = [];
 try {
   for (const which of [given.left, given.right]) sides.push(await start(which));
   const [left, right] = sides as [Secured, Secured];
-  // For the JVM's compiler, and for ours.
+  // Warm up both JIT compilers.
   for (const side of sides) await rows["produce"]!.measure(side);
   for (const name of given.rows.split(",")) {
     const row = rows[name];
-    if (row === undefined) throw new Error(`no row ${name}; rows: ${Object.keys(rows).join(", ")}`);
+    if (row === undefined) throw new Error(`unknown row ${name}; rows: ${Object.keys(rows).join(", ")}`);
     for (const side of sides) await row.prepare?.(side);
     const pairs: Pair[] = [];
     for (let i = 0; i < Number(given.pairs); i++) {

@@ -1,6 +1,6 @@
-// Transactions of Gofka against a real Kafka's, in alternating pairs, the same client on both: how long a commit
-// takes, how many transactions go. And what only Gofka has a goal for: what it costs to leave aborted records out,
-// and a start with many transactional ids.
+// Compares transactions on Gofka and Kafka in alternating pairs, using the same client: commit
+// latency and throughput. Also measures the cost of read_committed and startup with many
+// transactional ids, for Gofka only.
 //
 //   node bench/transactions.ts [--rows commit-1,ids] [--pairs 5] [--seconds 5] [--page-cache]
 
@@ -35,7 +35,9 @@ const { values: given } = parseArgs({
     rows: { type: "string" },
     pairs: { type: "string", default: "5" },
     seconds: { type: "string", default: "5" },
-    /** Kafka as it is by default: nothing waits for a disk. Our topics do the same, that of the coordinators too. */
+    /**
+     * Turns off syncing on both sides, as in Kafka's default. Includes the transaction state topic.
+     */
     "page-cache": { type: "boolean", default: false },
   },
 });
@@ -66,7 +68,7 @@ function commitRow(partitions: number): Row {
     name: `commit of a transaction over ${partitions} ${partitions === 1 ? "partition" : "partitions"}`,
     unit: "ms, p50",
     better: "less",
-    method: "one producer, one record a partition; from EndTransaction on",
+    method: "one producer, one record per partition; timed from EndTransaction",
     goals: [timesOrLess(0.7), timesOrLess(0.7, "p99")],
     measure: async (broker) => {
       const result = await transactions(broker, partitions, { records: partitions });
@@ -111,7 +113,10 @@ const alterConfigs = {
   version: 1,
 };
 
-/** Once there is the topic. By default coordinators wait for the disk whatever other topics do. */
+/**
+ * Turns off syncing for `__transaction_state`, which must exist. By default it syncs regardless of
+ * other topics.
+ */
 async function leaveDecisionsInPageCache({ bootstrap }: Broker): Promise<void> {
   const connection = await LoadConnection.open(bootstrap);
   const configs = [{ name: "gofka.flush.policy", configOperation: 0, value: "os" }];
@@ -120,13 +125,13 @@ async function leaveDecisionsInPageCache({ bootstrap }: Broker): Promise<void> {
   const { responses } = await connection.ask(alterConfigs, body);
   connection.close();
   const refused = responses.find(({ errorCode }) => errorCode !== ErrorCode.NONE);
-  if (refused !== undefined) throw new Error(`no policy: ${refused.errorMessage}`);
+  if (refused !== undefined) throw new Error(`failed to set the flush policy: ${refused.errorMessage}`);
 }
 
 async function inPairs(chosen: readonly Row[]): Promise<void> {
   const [left, right] = [await gofka(), await kafka()];
   try {
-    // For the JVM's compiler, and for ours.
+    // Warm up both JIT compilers.
     for (const broker of [left, right]) await tenProducers.measure(broker);
     if (!isSynced) await leaveDecisionsInPageCache(left);
     for (const row of chosen) {
@@ -143,7 +148,10 @@ async function inPairs(chosen: readonly Row[]): Promise<void> {
   }
 }
 
-/** One in a hundred transactions of a log is aborted: the CPU time of reading it with and without them. */
+/**
+ * Compares the CPU time of read_committed and read_uncommitted on a log with 1% aborted
+ * transactions.
+ */
 async function committedOnly(): Promise<void> {
   const broker = await gofka();
   const topic = "one-in-a-hundred";
@@ -177,7 +185,7 @@ const initProducerId = {
   version: 4,
 };
 
-/** Until its coordinator has read its log. */
+/** Initializes a producer id, retrying until the coordinator has loaded. */
 async function beginAs(connection: LoadConnection, transactionalId: string): Promise<void> {
   for (;;) {
     const body = {
@@ -196,7 +204,7 @@ function processMemory(pid: number): number {
   return Number(/^Rss:\s+(\d+)/m.exec(readFileSync(`/proc/${pid}/smaps_rollup`, "utf8"))![1]);
 }
 
-/** The node is killed: nothing but the log tells it of its ids. */
+/** Kills the node, so that it has to recover its transactional ids from the log. */
 async function ids(): Promise<void> {
   const [directory, bare] = [1, 2].map(() => mkdtempSync(join(scratch, "gofka-")));
   const first = await gofka(directory);
@@ -220,7 +228,7 @@ async function ids(): Promise<void> {
     const startedMs = performance.now();
     const broker = await gofka(dataDirectory);
     const connection = await LoadConnection.open(broker.bootstrap);
-    // One for each of the topic's partitions, and some.
+    // Enough ids to reach every partition of the state topic.
     for (let n = 0; n < 300; n++) await beginAs(connection, `id-${n}`);
     const ms = performance.now() - startedMs;
     connection.close();
@@ -235,7 +243,7 @@ async function ids(): Promise<void> {
     pairs.push({ left: { value: many.ms - none.ms, notes } });
   }
   const row: Common = {
-    name: `a start with ${IDS.toLocaleString("en")} transactional ids, more than one without`,
+    name: `extra startup time with ${IDS.toLocaleString("en")} transactional ids`,
     unit: "ms",
     better: "less",
     goals: [orLess(2_000), orLess(2, "KiB each")],
@@ -250,7 +258,7 @@ const alone: Readonly<Record<string, () => Promise<void>>> = {
 const names = given.rows?.split(",") ?? [...Object.keys(rows), ...Object.keys(alone)];
 try {
   const unknown = names.filter((name) => rows[name] === undefined && alone[name] === undefined);
-  if (unknown.length > 0) throw new Error(`no row ${unknown.join()}`);
+  if (unknown.length > 0) throw new Error(`unknown row ${unknown.join()}`);
   const chosen = names.map((name) => rows[name]).filter((row) => row !== undefined);
   if (chosen.length > 0) await inPairs(chosen);
   for (const name of names) await alone[name]?.();

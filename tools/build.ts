@@ -1,6 +1,6 @@
-// Makes dist/ for the published package: declarations by the compiler, and JavaScript as one file for
-// each place where a process or a thread begins, with what they share in chunks beside them. Loading
-// hundreds of small modules was most of a node's start. In the repository the sources run as they are.
+// Builds dist/ for the published package: type declarations, and one JavaScript bundle per process
+// or thread entry point. Bundling matters because loading hundreds of small modules dominated
+// startup time. In the repository, the sources run without a build.
 
 import { spawnSync } from "node:child_process";
 import {
@@ -39,10 +39,12 @@ type Manifest = {
 };
 
 /**
- * What every start runs first, and what threads run: a script each, whose compiled code is kept
- * (src/library/kept-code.ts), and for each of its modules a file that exports what is asked for.
- * They have little in common, so each has all that it needs: classes that a thread compares by identity
- * are one within a script. All in one folder, where a module finds those that threads begin with.
+ * The bundles that startup and threads run. Each script's compiled code is cached
+ * (src/library/kept-code.ts), and each of its modules gets a stub file that re-exports it.
+ *
+ * Scripts share little code, so each is self-contained and has one copy of every class that a
+ * thread compares by identity. They all go in one folder, where modules look for thread entry
+ * points.
  */
 const scripts: readonly Script[] = [
   { name: "begin", modules: { begin: "src/cli/begin.ts" }, imported: "begin", hasPiscina: true },
@@ -52,7 +54,7 @@ const scripts: readonly Script[] = [
     imported: "runCommand",
     asks: /^\.\/worker-main\.ts$/,
   },
-  // All that asks a cluster: people wait for it at every line that they type.
+  // All commands that talk to a cluster. Users wait for this to load on every invocation.
   {
     name: "run",
     modules: { run: "src/cli/frame/run.ts" },
@@ -84,21 +86,25 @@ const scripts: readonly Script[] = [
 type Script = {
   readonly name: string;
   readonly modules: Readonly<Record<string, string>>;
-  /** What `src/main.ts` asks it for. Node reads such names off the text. */
+  /**
+   * The export that `src/main.ts` imports. Node detects CommonJS export names by scanning the
+   * source.
+   */
   readonly imported?: string;
-  /** Imports that stay so, of a file that exports another script. */
+  /** Imports that stay external because another script provides them. */
   readonly asks?: RegExp;
-  /** It comes with Piscina, though that is `external`: every start waits for it. */
+  /** Bundles Piscina even though it's in `external`, because every start waits for it to load. */
   readonly hasPiscina?: true;
 };
 
 /**
- * Packages that users install: they are native, find files beside themselves, or are loaded by few. All others are
- * bundled, so that no package with an install script is installed (ADR 0008).
+ * Dependencies that users install, because they are native, load files relative to themselves, or
+ * are rarely used. The rest are bundled so that no package with an install script gets installed
+ * (ADR 0008).
  */
 const external = Object.keys(readManifest(".").dependencies ?? {});
 
-/** gRPC has a file of its own, which only nodes of a cluster load. */
+/** gRPC gets its own file, which only cluster nodes load. */
 const grpcAsFile: Plugin = {
   name: "gRPC as a file",
   setup(build) {
@@ -106,7 +112,7 @@ const grpcAsFile: Plugin = {
   },
 };
 
-/** CommonJS that is bundled still asks for Node's own modules by `require`. */
+/** Bundled CommonJS code still loads Node's built-in modules with `require`. */
 const banner =
   'import { createRequire as requireFrom } from "node:module"; const require = requireFrom(import.meta.url);';
 
@@ -119,7 +125,7 @@ const common = {
   metafile: true,
 } as const;
 
-/** Whoever asks for such a module is given the file that exports it. */
+/** Redirects matching imports to the stub file that exports the module. */
 const asFiles = (filter: RegExp, name?: string): Plugin => ({
   name: "scripts as files",
   setup(build) {
@@ -128,12 +134,12 @@ const asFiles = (filter: RegExp, name?: string): Plugin => ({
       found += 1;
       return { path: `./${name ?? basename(path, ".ts")}.cjs`, external: true };
     });
-    // A module that has another name by now would be bundled a second time, without a word.
-    build.onEnd(() => (found > 0 ? {} : { errors: [{ text: `no import is like ${filter}` }] }));
+    // Fail if nothing matched: a renamed module would silently be bundled twice.
+    build.onEnd(() => (found > 0 ? {} : { errors: [{ text: `no import matches ${filter}` }] }));
   },
 });
 
-/** The command: a module, with chunks beside it of what not every start needs. */
+/** Bundles the CLI as an ES module, with separate chunks for code that not every start needs. */
 async function bundleCommand(): Promise<readonly string[]> {
   const { metafile } = await build({
     ...common,
@@ -148,9 +154,9 @@ async function bundleCommand(): Promise<readonly string[]> {
   return Object.keys(metafile.inputs);
 }
 
-/** What modules have and scripts have not. */
+/** Provides `import.meta.url`, which CommonJS lacks. */
 const scriptBanner = 'const importMetaUrl = require("node:url").pathToFileURL(__filename).href;';
-/** Piscina looks beside itself for what its threads begin with. */
+/** Piscina finds its worker entry point relative to `__dirname`. */
 const piscinaBanner = '__dirname = require("node:path").dirname(require.resolve("piscina"));';
 
 async function bundleScript(wanted: Script): Promise<readonly string[]> {
@@ -160,7 +166,7 @@ async function bundleScript(wanted: Script): Promise<readonly string[]> {
   const { metafile } = await build({
     ...common,
     stdin: { contents: lines.join("\n"), resolveDir: "." },
-    // The name changes with the content: by it V8 is given the code that belongs to it.
+    // The content hash in the name keeps V8 from using cached code for a different script.
     entryNames: `${name}-[hash]`,
     outExtension: { ".js": ".cjs" },
     external: external.filter((each) => each !== "piscina" || hasPiscina !== true),
@@ -168,14 +174,14 @@ async function bundleScript(wanted: Script): Promise<readonly string[]> {
     define: { "import.meta.url": "importMetaUrl" },
     banner: { js: hasPiscina === true ? `${scriptBanner} ${piscinaBanner}` : scriptBanner },
     format: "cjs",
-    // In a script it is still an experiment of Node's.
+    // Dynamic import is still experimental in `vm` scripts.
     supported: { "dynamic-import": false },
   });
   const [script] = Object.keys(metafile.outputs).map((path) => basename(path));
   keepToAscii(`${dist}/${script}`);
   for (const [module] of files) {
     const exported = `require("./kept-code.cjs").loadKept(__dirname, "${script}")["${module}"]`;
-    // Piscina calls what a module exports by default.
+    // Piscina calls a module's default export.
     const choice = module.endsWith("-entry") ? ".default" : "";
     const names = imported === undefined ? "" : `0 && (module.exports = { ${imported} });\n`;
     writeFileSync(`${dist}/${module}.cjs`, `module.exports = ${exported}${choice};\n${names}`);
@@ -183,7 +189,10 @@ async function bundleScript(wanted: Script): Promise<readonly string[]> {
   return Object.keys(metafile.inputs);
 }
 
-/** Scripts are read as one byte a letter, and esbuild leaves regular expressions as they are written. */
+/**
+ * Escapes non-ASCII characters. Scripts are read as one byte per character, and esbuild doesn't
+ * escape regular expressions.
+ */
 function keepToAscii(file: string): void {
   const text = readFileSync(file, "utf8");
   const escaped = (letter: string): string =>
@@ -191,7 +200,7 @@ function keepToAscii(file: string): void {
   writeFileSync(file, text.replace(/[^\0-\x7f]/g, escaped));
 }
 
-/** `src/library/index.ts` as one file. CommonJS, because there are test runners that read nothing else. */
+/** Bundles `src/library/index.ts` as CommonJS, because some test runners support nothing else. */
 async function bundleLibrary(): Promise<readonly string[]> {
   const { metafile } = await build({
     ...common,
@@ -202,7 +211,7 @@ async function bundleLibrary(): Promise<readonly string[]> {
     define: { "import.meta.url": "importMetaUrl" },
     banner: { js: scriptBanner },
     format: "cjs",
-    // Those test runners do not know it either.
+    // Those test runners don't support dynamic import either.
     supported: { "dynamic-import": false },
   });
   return Object.keys(metafile.inputs);
@@ -213,7 +222,7 @@ async function bundleGrpc(): Promise<readonly string[]> {
     ...common,
     entryPoints: { grpc: "@grpc/grpc-js" },
     outExtension: { ".js": ".cjs" },
-    // Loaded for channelz and ORCA only, which are off.
+    // Only channelz and ORCA load it, and both are off.
     external: ["@grpc/proto-loader"],
     format: "cjs",
   });
@@ -222,7 +231,10 @@ async function bundleGrpc(): Promise<readonly string[]> {
 
 const clients = { client: "clients/node/src/index.ts", streams: "clients/streams/src/index.ts" };
 
-/** One file for Node's `import` and `require`, so that a program that uses both has each class once. */
+/**
+ * Builds one file for both `import` and `require`, so a program that uses both gets one copy of
+ * each class.
+ */
 async function bundleShared(name: "client" | "streams"): Promise<readonly string[]> {
   const { metafile } = await build({
     ...common,
@@ -238,11 +250,14 @@ async function bundleShared(name: "client" | "streams"): Promise<readonly string
   return Object.keys(metafile.inputs);
 }
 
-/** A bundler that writes CommonJS leaves `import.meta` empty. */
+/** Bundlers that emit CommonJS leave `import.meta` empty. */
 const moduleBanner =
   'import { pathToFileURL as urlOfOwnPath } from "node:url"; const importMetaUrl = import.meta.url ?? urlOfOwnPath(__filename).href;';
 
-/** The same as an ES module. Bundlers take it for `import` and `require` alike, by the export condition `module`. */
+/**
+ * Builds the clients as ES modules. Bundlers pick these for both `import` and `require` through the
+ * `module` export condition.
+ */
 async function bundleForBundlers(): Promise<readonly string[]> {
   const { metafile } = await build({
     ...common,
@@ -257,7 +272,10 @@ async function bundleForBundlers(): Promise<readonly string[]> {
   return Object.keys(metafile.inputs);
 }
 
-/** What threads of streams begin with. The modules that they import share `gofka/streams` with it. */
+/**
+ * Bundles the entry point of stream threads. It shares `gofka/streams` with the user modules that
+ * it imports.
+ */
 async function bundleStreamsThread(): Promise<readonly string[]> {
   const { metafile } = await build({
     ...common,
@@ -270,7 +288,10 @@ async function bundleStreamsThread(): Promise<readonly string[]> {
   return Object.keys(metafile.inputs);
 }
 
-/** What `import` and `require` find, in JavaScript that an old Node reads as well, so that it can be told. */
+/**
+ * Bundles the package's entry points in syntax that old Node.js versions can parse, so they can
+ * report a version error.
+ */
 async function bundleEntries(format: "esm" | "cjs"): Promise<readonly string[]> {
   const { metafile } = await build({
     ...common,
@@ -297,7 +318,7 @@ async function bundleSimulator(): Promise<readonly string[]> {
   return Object.keys(metafile.inputs);
 }
 
-/** What loads them. */
+/** Bundles the loader for the scripts. */
 async function bundleLoader(): Promise<readonly string[]> {
   const { metafile } = await build({
     ...common,
@@ -308,7 +329,7 @@ async function bundleLoader(): Promise<readonly string[]> {
   return Object.keys(metafile.inputs);
 }
 
-/** What their licences ask of whoever passes their code on. */
+/** Collects the license notices of the bundled packages. */
 function notices(inputs: readonly string[]): string {
   const packages = inputs.flatMap(
     (input) => /^.*node_modules\/(?:@[^/]+\/)?[^/]+/.exec(input)?.[0] ?? [],
@@ -316,26 +337,29 @@ function notices(inputs: readonly string[]): string {
   const texts = [...new Set(packages)].toSorted().map((folder) => {
     const { name, version } = readManifest(folder);
     const file = readdirSync(folder).find((each) => /^licen[cs]e/i.test(each));
-    if (file === undefined) throw new Error(`${folder} has no licence to pass on`);
+    if (file === undefined) throw new Error(`${folder} has no license file`);
     return `${name} ${version}\n\n${readFileSync(join(folder, file), "utf8").trim()}\n`;
   });
-  return `Contained in the bundled files of this folder:\n\n${texts.join(`\n${"-".repeat(80)}\n\n`)}`;
+  return `The bundled files in this folder contain the following packages:\n\n${texts.join(`\n${"-".repeat(80)}\n\n`)}`;
 }
 
 function readManifest(folder: string): Manifest {
   return JSON.parse(readFileSync(join(folder, "package.json"), "utf8")) as Manifest;
 }
 
-/** One file for all that is exported, which `import` and `require` share as they share the library. */
+/**
+ * Writes one declaration file per entry point, shared by `import` and `require` like the code
+ * itself.
+ */
 function writeTypes(): void {
   const compiled = mkdtempSync(join(tmpdir(), "gofka-types-"));
   try {
     const words = ["-p", "tsconfig.build.json", "--outDir", compiled];
     const { status } = spawnSync("tsc", words, { stdio: "inherit" });
     if (status !== 0) process.exit(status ?? 1);
-    // Programs that compile for an older target have no `AsyncDisposable` of their own.
+    // Projects with an older compile target don't have `AsyncDisposable`.
     const needed = '/// <reference lib="esnext.disposable" />\n';
-    // Keys and values are Node's buffers there.
+    // The clients need Node's types, because keys and values are Buffers.
     for (const [name, entry] of Object.entries(clients)) {
       const shared = gatherDeclarations(join(compiled, entry.replace(/\.ts$/, ".d.ts")));
       writeFileSync(`${dist}/${name}.d.cts`, `/// <reference types="node" />\n${needed}${shared}`);
@@ -354,7 +378,7 @@ function writeTypes(): void {
   }
 }
 
-/** All files that a manifest's `exports` name, however deep its conditions are. */
+/** Returns every file named in a manifest's `exports`, including nested conditions. */
 function filesIn(exported: unknown): readonly string[] {
   if (typeof exported === "string") return [exported];
   return Object.values(exported as Record<string, unknown>).flatMap(filesIn);
@@ -384,12 +408,12 @@ if (values.client) copyFileSync("LICENSE", `${dist}/LICENSE`);
 writeFileSync(`${dist}/THIRD-PARTY-NOTICES.txt`, notices(inputs));
 writeTypes();
 
-/** By a manifest's name of it. */
+/** Maps a path in the manifest to the output folder. */
 const made = (file: string): string => file.replace(/^\.\/dist(?=\/)/, dist);
 const { bin = {}, main, types, exports: exported } = readManifest(packageFolder);
 const absent = filesIn({ bin, main, types, exported }).filter((file) => !existsSync(made(file)));
 if (absent.length > 0) {
-  console.error(`package.json names files that the build did not make: ${absent.join(", ")}`);
+  console.error(`package.json names files that the build didn't create: ${absent.join(", ")}`);
   process.exit(1);
 }
 for (const file of filesIn(bin)) chmodSync(made(file), 0o755);

@@ -1,5 +1,5 @@
-// The reference of `gofka/client`, made from its sources: each export with its doc comment, its options or methods, and
-// theirs. What has no comment has none here either.
+// Generates the `gofka/client` reference from the source: each export with its doc comment and its
+// options or methods.
 
 import { readFileSync } from "node:fs";
 import { dirname, join } from "node:path";
@@ -22,7 +22,7 @@ const plain = (comment = ""): string =>
     .replaceAll(/\s+/g, " ")
     .trim();
 
-/** Where each exported name is declared. */
+/** Maps each exported name to the file that declares it. */
 function exportsOf(file: string): ReadonlyMap<string, string> {
   const text = readFileSync(join(root, file), "utf8");
   const found = new Map<string, string>();
@@ -43,7 +43,7 @@ function readExport(name: string, file: string): Export {
     String.raw`^export (?:abstract )?(class|type|interface|const|function) ${name}\b`,
   );
   const at = lines.findIndex((line) => head.test(line));
-  if (at < 0) throw new Error(`${file} declares no ${name} that can be read here`);
+  if (at < 0) throw new Error(`can't find a declaration of ${name} in ${file}`);
   const kind = head.exec(lines[at]!)![1] as Export["kind"];
   const text = lines.slice(at, endOf(lines, at)).join("\n");
   const hasMembers = /^export (?:class|type \w+(?:<.*>)? = (?:\w+ & )?\{$)/m.test(text);
@@ -52,7 +52,7 @@ function readExport(name: string, file: string): Export {
   return { name, kind, comment: commentBefore(lines, at), text, members };
 }
 
-/** Of a class of the project that it extends. */
+/** Returns the members inherited from a base class in this project. */
 function inherited(text: string, lines: readonly string[], file: string): readonly Member[] {
   const [, parent] = /^export class \w+ extends (\w+)/.exec(text) ?? [];
   if (parent === undefined) return [];
@@ -61,7 +61,7 @@ function inherited(text: string, lines: readonly string[], file: string): readon
   return from === undefined ? [] : readExport(parent, join(dirname(file), from)).members;
 }
 
-/** Behind the statement that begins there: its brackets are closed, and it ends. */
+/** Returns the index of the line after the statement that starts at `from`. */
 function endOf(lines: readonly string[], from: number): number {
   let depth = 0;
   for (let at = from; at < lines.length; at++) {
@@ -90,7 +90,7 @@ function membersOf(lines: readonly string[]): readonly Member[] {
     const signature = signatureAt(lines, at);
     at = endOf(lines, at) - 1;
     const isKnown = members.some((each) => nameOf(each.signature) === nameOf(signature));
-    // What implements overloads has no comment of its own.
+    // Skip the implementation signature of an overload, which has no comment.
     if (comment === "@internal" || notForPrograms.test(signature)) continue;
     if (comment !== "" || !isKnown) members.push({ comment, signature });
   }
@@ -99,7 +99,7 @@ function membersOf(lines: readonly string[]): readonly Member[] {
 
 const nameOf = (signature: string): string | undefined => /^[\w.[\]]+/.exec(signature)?.[0];
 
-/** Without its body or its value. */
+/** Returns a member's signature without its body or initializer. */
 function signatureAt(lines: readonly string[], from: number): string {
   let depth = 0;
   let text = "";

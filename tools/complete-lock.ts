@@ -1,6 +1,6 @@
-// Completes package-lock.json with the optional packages of other platforms. npm leaves out those
-// whose tarball it could not see when the lock was written, and a later `npm ci` then refuses the
-// lock as out of date. Run it after a change of dependencies; it prints what it added.
+// Adds other platforms' optional packages to package-lock.json. npm omits those whose tarballs it
+// couldn't reach, and a later `npm ci` then rejects the lock file as out of date. Run this after
+// changing dependencies.
 
 import { readFileSync, writeFileSync } from "node:fs";
 
@@ -29,7 +29,7 @@ const processors = [
   ["universal", ""],
 ] as const;
 
-/** A platform package says in its own name what it is for: `@oxlint/binding-linux-arm64-musl`. */
+/** Derives the platform from a package name such as `@oxlint/binding-linux-arm64-musl`. */
 export function platformOf(name: string): { os?: string[]; cpu?: string[]; libc?: string[] } {
   const words = name.replace(/^node-bin-/, "node-").split(/[-/]/);
   const os = words
@@ -44,7 +44,7 @@ export function platformOf(name: string): { os?: string[]; cpu?: string[]; libc?
   };
 }
 
-/** What the lock lacks: optional packages that a locked package names and nothing provides. */
+/** Returns the optional dependencies that locked packages name but the lock file lacks. */
 export function missingFrom(lock: Lock): Map<string, LockedPackage> {
   const missing = new Map<string, LockedPackage>();
   for (const holder of Object.values(lock.packages)) {
@@ -65,5 +65,5 @@ if (import.meta.main) {
   const names = Object.keys(lock.packages).sort((a, b) => a.localeCompare(b, "en"));
   lock.packages = Object.fromEntries(names.map((name) => [name, lock.packages[name]!]));
   if (missing.size > 0) writeFileSync("package-lock.json", `${JSON.stringify(lock, null, 2)}\n`);
-  console.log(`package-lock.json: ${missing.size} packages of other platforms added`);
+  console.log(`package-lock.json: added ${missing.size} packages for other platforms`);
 }

@@ -1,5 +1,5 @@
-// A reporter for Node's test runner that writes what `--experimental-test-coverage` has found, a line of
-// JSON: the lines of each file, and how many of them were run. `tools/coverage.ts` reads it.
+// A reporter for Node's test runner that writes each file's total and covered line counts as JSON,
+// for `tools/coverage.ts`.
 
 import type { TestEvent } from "node:test/reporters";
 

@@ -1,5 +1,5 @@
-// For Node's test runner, as if it were a test: hands it what other runs have written down, so that it adds
-// that up as its own. `tools/coverage.ts` says where it is.
+// Runs as a test file, and copies the coverage data of earlier runs to where Node's test runner
+// will merge it. `tools/coverage.ts` sets GOFKA_COVERAGE.
 
 import { cpSync } from "node:fs";
 

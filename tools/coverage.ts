@@ -26,7 +26,7 @@ function run(command: string, words: readonly string[], cwd: string, env = {}): 
   return status === 0;
 }
 
-/** Whether anything is left of a source when types and comments are taken away. */
+/** Checks whether a source file contains anything besides types and comments. */
 function hasCode(source: string): boolean {
   const comments = /\/\*[^]*?\*\/|\/\/.*/g;
   return stripTypeScriptTypes(source).replace(comments, "").trim() !== "";
@@ -45,7 +45,7 @@ function unloaded(loaded: readonly FileLines[]): FileLines[] {
 
 /** These tests run the same code for many seeds, which takes minutes. */
 const manySeeds = /^simulator\/test\/(?:cluster-world|world|zoo)\./;
-/** Runs in their place. */
+/** Short simulations that run instead. */
 const fewSeeds = [
   ["simulator/src/main.ts", "--seeds", "5"],
   ["simulator/src/main.ts", "--cluster", "--seeds", "1"],
@@ -57,7 +57,7 @@ function coverNode(): { readonly passed: boolean; readonly files: readonly FileL
   const written = join(scratch, "written");
   const passes = (words: readonly string[], what: string): boolean => {
     const startedMs = performance.now();
-    // Functions that come out of a compile cache are not all counted.
+    // V8 doesn't count all functions that are loaded from a compile cache.
     const env = { NODE_V8_COVERAGE: written, NODE_DISABLE_COMPILE_CACHE: "1" };
     const passed = run("node", words, root, env);
     const seconds = ((performance.now() - startedMs) / 1000).toFixed(0);
@@ -126,7 +126,7 @@ const percent = (files: readonly FileLines[]): number => {
   return (100 * sum("run")) / Math.max(1, sum("lines"));
 };
 
-/** Prints a line for each folder right below `top`, and the total, which it answers. */
+/** Prints the coverage of each folder directly under `top`, and returns the total. */
 function report(top: string, files: readonly FileLines[]): number {
   const folders = Map.groupBy(files, ({ path }) => {
     const [first, ...rest] = relative(join(root, top), path).split(/[/\\]/);
@@ -151,14 +151,14 @@ try {
       node.files.filter(({ path }) => within(relative(root, path).replaceAll("\\", "/"), source)),
     ),
   );
-  if (client === undefined) console.log("skip  the Python client: there is no Python here");
+  if (client === undefined) console.log("skip  the Python client: Python not found");
   else totals.push(report("clients/python/src/gofka", client.files));
   if (!node.passed || client?.passed === false) {
     console.log("\nsome tests failed, see above");
     process.exitCode = 1;
   }
   if (totals.some((total) => total < minimumPercent)) {
-    console.log(`\nless than ${minimumPercent} % is run by tests`);
+    console.log(`\ncoverage is below ${minimumPercent} %`);
     process.exitCode = 1;
   }
 } finally {

@@ -1,6 +1,5 @@
-// Gathers what the package's types are made of into one file: the declarations that its exports need, out of
-// hundreds that the compiler writes. So a program that compiles against Gofka reads little, and needs the types
-// of no other package.
+// Bundles the declarations that the package's exports need into one file, out of the hundreds that
+// the compiler writes. Projects that use Gofka then load few types, and none from other packages.
 
 import { readFileSync } from "node:fs";
 import { dirname, join } from "node:path";
@@ -8,19 +7,25 @@ import { dirname, join } from "node:path";
 type Declaration = { readonly name: string; readonly text: string; readonly file: string };
 type Source = {
   readonly declarations: ReadonlyMap<string, Declaration>;
-  /** By the name that it has in this file: where it comes from, and what it is called there. */
+  /** Maps a local name to its source file and its name there. */
   readonly imports: ReadonlyMap<string, readonly [file: string, name: string]>;
   readonly exported: readonly string[];
 };
 
-/** With the comment before it. Members are indented; the parts of a union may not be. */
+/**
+ * Matches the start of a statement, including its doc comment. Members are indented, but union
+ * parts may not be.
+ */
 const statementStart =
   /^(?<!\*\/\n)(?=(?:\/\*\*(?:(?!\*\/)[^])*\*\/\n)?(?:export|import|declare|type|interface|const|class|function)\b)/m;
 const declarationHead =
   /^(?:export )?(?:declare )?(?:abstract )?(?:type|interface|class|const|function|enum) ([\w$]+)/m;
 const listOfNames = /^(import|export)(?: type)? \{([^}]*)\}(?: from "([^"]+)")?;/;
 
-/** One file that exports what `entry` does; both as the compiler writes them. */
+/**
+ * Returns one declaration file with the same exports as `entry`, which is a compiler-generated
+ * .d.ts file.
+ */
 export function gatherDeclarations(entry: string): string {
   const sources = new Map<string, Source>();
   const sourceOf = (file: string): Source => {
@@ -42,7 +47,7 @@ export function gatherDeclarations(entry: string): string {
     const known = gathered.get(found.name);
     if (known === found) return;
     if (known !== undefined || found.name !== name) {
-      throw new Error(`${name} in ${file} has to have a name of its own: ${found.name} is taken`);
+      throw new Error(`${name} in ${file} needs a unique name: ${found.name} is taken`);
     }
     gathered.set(found.name, found);
     for (const word of wordsOf(found.text)) gather(found.file, word);
@@ -57,7 +62,7 @@ export function gatherDeclarations(entry: string): string {
 }
 
 function readSource(file: string): Source {
-  if (!file.endsWith(".d.ts")) throw new Error(`what the package exports needs types of ${file}`);
+  if (!file.endsWith(".d.ts")) throw new Error(`the package's exports depend on types from ${file}`);
   const declarations = new Map<string, Declaration>();
   const imports = new Map<string, readonly [string, string]>();
   const exported: string[] = [];
@@ -76,13 +81,13 @@ function readSource(file: string): Source {
       const both = other === undefined ? text : `${other.text}\n${text}`;
       declarations.set(name, { name, text: both.trimEnd(), file });
     } else if (text.trim() !== "") {
-      throw new Error(`${file} has a statement that is not known here: ${text}`);
+      throw new Error(`${file} has an unsupported statement: ${text}`);
     }
   }
   return { declarations, imports, exported };
 }
 
-/** `A, type B, C as D`, each with its name on the other side. */
+/** Parses `A, type B, C as D` into pairs of original name and alias. */
 function pairsOf(names: string): readonly (readonly [inner: string, outer: string])[] {
   const each = names.split(",").map((name) => name.trim().replace(/^type /, ""));
   return each.filter(Boolean).map((name) => {
@@ -92,14 +97,17 @@ function pairsOf(names: string): readonly (readonly [inner: string, outer: strin
 }
 
 function targetOf(file: string, from: string): string {
-  // Of another package; an error when it turns out to be needed.
+  // The import is from another package. `readSource` throws if it turns out to be needed.
   if (!from.startsWith(".")) return from;
   return join(dirname(file), from.replace(/\.ts$/, ".d.ts"));
 }
 
-/** Names that may be declared elsewhere: not those of properties, and none in comments or texts. */
+/**
+ * Returns the identifiers that may refer to other declarations, skipping property names, comments
+ * and strings.
+ */
 function wordsOf(text: string): ReadonlySet<string> {
   const code = text.replace(/\/\*[^]*?\*\/|"[^"]*"/g, "");
-  if (/\bimport\(/.test(code)) throw new Error(`a type is not named where it is exported: ${code}`);
+  if (/\bimport\(/.test(code)) throw new Error(`an export uses an inline import type: ${code}`);
   return new Set(code.match(/(?<![.\w$])[A-Za-z_$][\w$]*(?!\??:)/g) ?? []);
 }

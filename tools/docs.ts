@@ -1,5 +1,7 @@
-// Writes the parts of docs/ that follow from the code: the table of served APIs, the layer table, the
-// import graph; and the dashboards and alerts of deploy/. test/docs.test.ts fails when they are stale. `node tools/docs.ts` brings them up to date.
+// Regenerates the generated sections of docs/, such as the API and layer tables, and the dashboards
+// and alerts in deploy/. test/docs.test.ts fails if they are out of date.
+//
+//   node tools/docs.ts
 
 import { existsSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
@@ -74,16 +76,16 @@ function layerTable(): string {
 
 const clusterBugTable = (): string =>
   table(
-    ["planted", "what it does", "seed"],
+    ["planted bug", "effect", "seed"],
     clusterBugs.map(({ name, what, seed }) => [`\`${name}\``, what, `${seed}`]),
   );
 const plantedBugTable = (): string =>
   table(
-    ["planted", "what it does"],
+    ["planted bug", "effect"],
     plantedBugs.map(({ name, what }) => [`\`${name}\``, what]),
   );
 
-/** The service of docs/examples/moving, before and after: the lines that differ, with those around them. */
+/** Renders a diff of the service in docs/examples/moving, from kafkajs to Gofka. */
 function movedService(): string {
   const read = (name: string): readonly string[] =>
     readFileSync(join(root, "docs/examples/moving", name), "utf8")
@@ -104,17 +106,17 @@ function movedService(): string {
 
 const happeningTable = (): string =>
   table(
-    ["kind", "what it tells"],
+    ["kind", "meaning"],
     Object.entries(happenings).map(([name, what]) => [`\`${name}\``, what]),
   );
 const historyFieldTable = (): string =>
   table(
-    ["field", "of", "what it is"],
+    ["field", "applies to", "meaning"],
     Object.entries(eventFields).map(([name, [of, what]]) => [`\`${name}\``, of, what]),
   );
 const spanTable = (): string =>
   table(
-    ["attribute", "what it is"],
+    ["attribute", "meaning"],
     Object.values(attributes).map(([name, what]) => [`\`${name}\``, what]),
   );
 
@@ -137,7 +139,7 @@ const parts: Readonly<Record<string, Readonly<Record<string, () => string>>>> = 
   },
 };
 
-/** The text of each page as it should be. */
+/** Returns the current and the expected text of each generated file. */
 export function renderedPages(): ReadonlyMap<string, { is: string; shouldBe: string }> {
   const pages = new Map<string, { is: string; shouldBe: string }>();
   for (const [page, generated] of Object.entries(parts)) {
@@ -145,7 +147,7 @@ export function renderedPages(): ReadonlyMap<string, { is: string; shouldBe: str
     let shouldBe = is;
     for (const [name, render] of Object.entries(generated)) {
       const marked = new RegExp(`(<!-- ${name} -->\\n)[^]*?(<!-- /${name} -->)`);
-      if (!marked.test(shouldBe)) throw new Error(`${page} has no place for ${name}`);
+      if (!marked.test(shouldBe)) throw new Error(`${page} has no marker for ${name}`);
       shouldBe = shouldBe.replace(marked, (_, open: string, close: string) => {
         return `${open}\n${render()}\n\n${close}`;
       });

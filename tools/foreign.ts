@@ -1,4 +1,5 @@
-// Runs every foreign client's runner, one after another, and says at the end which of them passed.
+// Runs all third-party client suites in sequence and prints a summary.
+//
 //   node tools/foreign.ts [--against kafka] [--only kcat,franz-go]
 
 import { spawnSync } from "node:child_process";
@@ -60,7 +61,7 @@ const gofkaOnly = new Set([
   "cluster-changes",
   "test-runners",
 ]);
-/** Always two brokers beside each other. */
+/** These suites always compare two brokers. */
 const sideBySide = new Set([
   "apache-tools",
   "group-tools",

@@ -1,6 +1,6 @@
-// npm runs this after `npm ci` here, which needs nothing more: the sources run as they are. It also does when
-// another project installs this folder or a clone of it (`npm install ../gofka`, or a git address), and what
-// that project gets has to be compiled.
+// npm's `prepare` hook. Does nothing after `npm ci` in this repository, where the sources run
+// directly. When another project installs this folder or a clone (`npm install ../gofka`, or a git
+// URL), it builds dist/.
 
 import { existsSync, globSync, realpathSync, statSync } from "node:fs";
 import { join } from "node:path";
@@ -8,19 +8,24 @@ import { products } from "./products.ts";
 
 const root = join(import.meta.dirname, "..");
 
-/** Where npm was told to install something, and whether that is for all of the machine. Yarn tells neither. */
+/**
+ * The project that npm is installing into, and whether the install is global. Yarn sets neither.
+ */
 const { npm_config_local_prefix: asking, npm_config_global: isGlobal } = process.env;
 const isOwn =
   asking !== undefined && isGlobal !== "true" && realpathSync(asking) === realpathSync(root);
 if (!isOwn && !isCompiled()) {
   if (existsSync(join(root, "node_modules/esbuild"))) await import("./build.ts");
   else {
-    console.error(`Gofka has to be compiled first. Run "npm ci" in ${root}, then this again.`);
+    console.error(`Gofka has to be compiled first. Run "npm ci" in ${root}, then try again.`);
     process.exitCode = 1;
   }
 }
 
-/** A project that has this folder linked asks at each of its installs. */
+/**
+ * Checks whether dist/ is up to date. A project that links this folder runs the hook on every
+ * install.
+ */
 function isCompiled(): boolean {
   const made = join(root, "dist/index.cjs");
   if (!existsSync(made)) return false;

@@ -1,10 +1,10 @@
-// Runs a module of Python in clients/python, with all that the tests there need:
+// Runs a Python module in clients/python with the test dependencies installed:
 //
 //   node tools/python.ts pytest tests/unit
 //   node tools/python.ts mypy
 //
-// What clients/python/tests/requirements.txt names is installed at the first run, into a virtual environment in
-// the user's cache folder, one for each Python and each state of that file.
+// The first run installs clients/python/tests/requirements.txt into a virtual environment in the
+// user's cache folder. There is one environment per interpreter and version of that file.
 
 import { spawnSync } from "node:child_process";
 import { createHash } from "node:crypto";
@@ -24,7 +24,7 @@ print(sys.executable, sys.version)`;
 
 type Python = { readonly command: string; readonly identity: string };
 
-/** Every Python of at least 3.9 that the PATH leads to. */
+/** Yields every Python 3.9 or later on the PATH. */
 function* pythons(): Generator<Python> {
   for (const command of names) {
     const { status, stdout } = spawnSync(command, ["-c", probe], { encoding: "utf8" });
@@ -32,7 +32,7 @@ function* pythons(): Generator<Python> {
   }
 }
 
-/** The command of a Python of at least 3.9; undefined where there is none. */
+/** Returns the command for Python 3.9 or later, or undefined if it isn't installed. */
 export function findPython(): string | undefined {
   return pythons().next().value?.command;
 }
@@ -47,7 +47,8 @@ function must(command: string, words: readonly string[]): void {
 }
 
 function install(python: Python, folder: string, pythonIn: (folder: string) => string): void {
-  // Elsewhere first: what stands at `folder` is whole, though a run is ended or two run at once.
+  // Install elsewhere and rename, so `folder` is always complete, even after interrupted or
+  // concurrent runs.
   const unfinished = `${folder}.${process.pid}`;
   try {
     must(python.command, ["-m", "venv", unfinished]);
@@ -63,7 +64,10 @@ function install(python: Python, folder: string, pythonIn: (folder: string) => s
   }
 }
 
-/** The first that can make a virtual environment; undefined where there is no Python at all. */
+/**
+ * Returns the first Python that can create a virtual environment, or undefined if Python isn't
+ * installed.
+ */
 function pythonWithVenv(): Python | undefined {
   let without: string | undefined;
   for (const python of pythons()) {
@@ -77,7 +81,10 @@ function pythonWithVenv(): Python | undefined {
   );
 }
 
-/** The Python of the virtual environment, which is made if need be; undefined where there is no Python. */
+/**
+ * Returns the virtual environment's Python, creating it if needed, or undefined if Python isn't
+ * installed.
+ */
 export function pythonForTests(): string | undefined {
   const python = pythonWithVenv();
   if (python === undefined) return undefined;
@@ -97,7 +104,7 @@ export function pythonForTests(): string | undefined {
 if (import.meta.main) {
   const python = pythonForTests();
   if (python === undefined) {
-    console.log("skip  the Python client: there is no Python of at least 3.9 here");
+    console.log("skip  the Python client: Python 3.9 or later not found");
   } else {
     const { status } = spawnSync(python, ["-m", ...process.argv.slice(2)], {
       cwd: pythonClient,

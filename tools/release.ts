@@ -1,11 +1,11 @@
-// Makes a release:
+// Creates a release:
 //
-//   npm run release -- 0.2.0      sets the version, closes the changelog's section, builds the npm package, wheel and
-//                                 sdist into release/, and tries each in an empty folder
-//   npm run release -- --publish  gives what lies there to npm and PyPI, for those who have the rights;
-//                                 with --dry-run it only checks that they would take it
+//   npm run release -- 0.2.0      sets the version, updates the changelog, builds the npm packages, wheel
+//                                 and sdist into release/, and tests each in an empty folder
+//   npm run release -- --publish  uploads release/ to npm and PyPI (requires publishing rights);
+//                                 with --dry-run, only checks the packages
 //
-// When anything fails, the files are as they were.
+// If a step fails, the edited files are restored.
 
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -26,7 +26,7 @@ async function release(next: string, scratch: string): Promise<void> {
   const problem = versionProblem(next, current);
   if (problem !== undefined) throw new Error(problem);
   if (run("git", ["status", "--porcelain"], { cwd: root }) !== "") {
-    throw new Error("there are changes that are not committed");
+    throw new Error("the working tree has uncommitted changes");
   }
   const changelog = join(root, "CHANGELOG.md");
   const day = new Date().toISOString().slice(0, 10);
@@ -37,7 +37,7 @@ async function release(next: string, scratch: string): Promise<void> {
     writeFileSync(changelog, closed);
     const packages = buildPackages(root, folder, scratch);
     const size = await tryPackages(packages, next, scratch);
-    console.log(`\n${next} works from empty folders; ${size}. Next:
+    console.log(`\n${next} passed the install tests; ${size}. Next:
   git commit -am "release: ${next}" && git tag v${next}
   npm run release -- --publish`);
   } catch (error) {

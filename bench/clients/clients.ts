@@ -1,9 +1,10 @@
-// The same work for each client, written as its documentation has it, with the settings that make it fastest: the others
-// go without idempotence, which @platformatic/kafka can have with one request at a time only. All wait for all replicas
-// in sync, compress nothing, and fetch as much at once.
+// The same workload for each client, written as its documentation recommends and with its fastest
+// settings. The other two run without idempotence, which would limit @platformatic/kafka to one
+// request in flight. All use acks=all, no compression, and the same fetch sizes.
 //
-// kafkajs and @platformatic/kafka batch what is in one call of `send`, and nothing beyond it; so all are given as much in
-// a call. Where a client can hand over whole batches it does: @platformatic/kafka has a stream of messages.
+// kafkajs and @platformatic/kafka only batch within one `send` call, so every client gets the same
+// number of messages per call. Consumers use a batch API where there is one; @platformatic/kafka
+// has a stream of messages.
 
 import { createRequire } from "node:module";
 import { join } from "node:path";
@@ -13,12 +14,12 @@ import type * as GofkaClient from "../../clients/node/src/index.ts";
 export type ClientLoad = {
   readonly brokers: string;
   readonly topic: string;
-  /** As many are there to be read, or are to be sent; null: no end. */
+  /** Number of messages to send or read, or null for no limit. */
   readonly count: number | null;
   readonly valueBytes: number;
-  /** Messages of one `send`. */
+  /** Messages per `send` call. */
   readonly together: number;
-  /** Sends that are waited for at once. */
+  /** Number of concurrent `send` calls. */
   readonly atOnce: number;
 };
 type Count = (messages: number) => void;
@@ -26,7 +27,7 @@ type Working = (load: ClientLoad, counted: Count) => Promise<void>;
 export type Role = "produce" | "consume";
 
 const load = createRequire(join(import.meta.dirname, "../codec/peers/index.js"));
-/** As users get it. */
+/** Loads the built bundle, as users do. */
 const gofka = (): typeof GofkaClient => load("../../../dist/client.cjs");
 
 const fetching = { minBytes: 1, maxBytes: 10 * 1024 * 1024, maxBytesPerPartition: 1024 * 1024 };
@@ -52,11 +53,11 @@ async function sendAll(
 
 type Value = { readonly length: number } | null;
 
-/** Looks at each message, and counts them by the hundred. */
+/** Returns a handler that touches each message and reports progress every 100 messages. */
 function reading(counted: Count): (message: { readonly value: Value }) => void {
   let seen = 0;
   return ({ value }) => {
-    if (value === null) throw new Error("a message without its value");
+    if (value === null) throw new Error("received a message with no value");
     if (++seen % 100 === 0) counted(100);
   };
 }
@@ -66,7 +67,7 @@ async function kafkajs({ brokers }: ClientLoad) {
   return new Other({ brokers: [brokers], logLevel: logLevel.ERROR });
 }
 
-/** What is used of its types, which are not installed with the project. */
+/** The subset of its API that we use. Its types aren't installed with the project. */
 type Platformatic = {
   readonly Producer: new (options: object) => {
     send(options: {

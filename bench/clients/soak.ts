@@ -1,5 +1,6 @@
-// A producer and a consumer of `gofka/client` at a steady rate, in a process each: whether their memory grows with time.
-// Prints what each has twice a minute, after the collector has run, and in the end by how much that grows in an hour.
+// Checks `gofka/client` for memory leaks. Runs a producer and a consumer at a steady rate in
+// separate processes, prints their memory after garbage collection every 30 seconds, and reports
+// the growth per hour at the end.
 //
 //   node bench/clients/soak.ts [--minutes 60] [--rate 20000]
 
@@ -13,9 +14,9 @@ import { startGofka } from "../gofka.ts";
 const { values: given } = parseArgs({
   options: {
     minutes: { type: "string", default: "60" },
-    /** Messages a second. */
+    /** Messages per second. */
     rate: { type: "string", default: "20000" },
-    /** Of a child process: what it does, and where. */
+    /** Set only for child processes. */
     role: { type: "string" },
     brokers: { type: "string", default: "" },
   },
@@ -26,10 +27,10 @@ type Memory = { readonly heapMiB: number; readonly residentMiB: number; readonly
 const TOPIC = "soak";
 const EVERY_MS = 10;
 const LOOK_EVERY_MS = 30_000;
-/** Until then programs are compiled and buffers find their size. */
+/** Share of the run that is ignored while code is compiled and buffers grow to their final size. */
 const SETTLED_AFTER = 1 / 2;
 
-// ---------------------------------------------------------------- in a process of its own
+// ---------------------------------------------------------------- child process
 
 async function work(role: string): Promise<void> {
   const { brokers } = given;
@@ -60,7 +61,7 @@ async function work(role: string): Promise<void> {
   }
 }
 
-// ---------------------------------------------------------------- the one that looks
+// ---------------------------------------------------------------- parent process
 
 function start(role: string, brokers: string): ChildProcess {
   const words = ["--role", role, "--brokers", brokers, "--rate", given.rate];
@@ -70,7 +71,7 @@ function start(role: string, brokers: string): ChildProcess {
 async function memoryOf(child: ChildProcess): Promise<Memory> {
   const told = new Promise<Memory>((resolve, reject) => {
     child.once("message", (memory) => resolve(memory as Memory));
-    child.once("exit", (code) => reject(new Error(`a client has ended with ${code}`)));
+    child.once("exit", (code) => reject(new Error(`a client exited with ${code}`)));
   });
   child.send("memory");
   return await told.finally(() => child.removeAllListeners("exit"));
@@ -78,7 +79,7 @@ async function memoryOf(child: ChildProcess): Promise<Memory> {
 
 type Point = { readonly hours: number; readonly value: number };
 
-/** Of the line that lies nearest to them. */
+/** Returns the slope of the least-squares line. */
 function slopeOf(points: readonly Point[]): number {
   const mean = (of: (point: Point) => number): number =>
     points.reduce((sum, point) => sum + of(point), 0) / points.length;
@@ -122,7 +123,7 @@ async function look(): Promise<void> {
     const growth = (of: (memory: Memory) => number): string =>
       slopeOf(settled.map(({ hours, both }) => ({ hours, value: of(both[at]!) }))).toFixed(1);
     const [heap, resident] = [growth((each) => each.heapMiB), growth((each) => each.residentMiB)];
-    console.log(`${name}: heap ${heap} MiB an hour, resident ${resident} MiB an hour`);
+    console.log(`${name}: heap ${heap} MiB per hour, resident ${resident} MiB per hour`);
   }
 }
 

@@ -1,5 +1,5 @@
-// One client at its work, in a process of its own: sends or reads for so many seconds, or until so many messages are
-// done, and says what that took. The first fifth is not counted.
+// Runs one client in its own process. Produces or consumes until a time or message limit is
+// reached, then prints the results as JSON. The first fifth of the run is warm-up.
 //
 //   node bench/clients/work.ts '{"client":"gofka","role":"produce","brokers":"127.0.0.1:9092",...}'
 
@@ -10,7 +10,7 @@ import { clients } from "./clients.ts";
 export type Work = ClientLoad & {
   readonly client: ClientName;
   readonly role: Role;
-  /** Left out, as JSON has no `Infinity`: as long as it takes. */
+  /** Null means no limit, since JSON has no `Infinity`. */
   readonly seconds: number | null;
 };
 
@@ -31,7 +31,7 @@ let firstMs: number | undefined;
 let start: Start | undefined;
 let done = 0;
 
-/** So many messages more are acknowledged, or have come. */
+/** Called each time more messages have been acknowledged or received. */
 function counted(messages: number): void {
   done += messages;
   const nowMs = performance.now();
@@ -51,7 +51,7 @@ function end({ ms, cpu, done: before }: Start, nowMs: number): void {
     residentMiB: process.memoryUsage.rss() / 1024 / 1024,
   };
   process.stdout.write(JSON.stringify(worked), () => process.exit(0));
-  // Nothing that comes now is of interest.
+  // Ignore any further progress.
   start = { ms: Infinity, cpu, done: Infinity };
 }
 

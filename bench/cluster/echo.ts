@@ -1,5 +1,5 @@
-// The other end of a stream between nodes, in a process of its own: what comes is unpacked as a node
-// unpacks it, packed again and sent back.
+// Echo server for the round-trip benchmark. Decodes each peer message as a node would, encodes it
+// again, and sends it back.
 
 import { grpcPeers } from "../../src/net/peers.ts";
 import { decodePeerMessage, encodePeerMessage } from "../../src/runtime/peers/message-codec.ts";

@@ -1,5 +1,5 @@
-// How soon a cluster takes a change: topics are asked for again and again, each in a connection of its
-// own, so that one request that waits for a dead controller holds up no other.
+// Measures how soon a cluster accepts a change by trying to create topics repeatedly. Each attempt
+// has its own connection, so a request that is stuck on a dead controller doesn't block the others.
 
 import { setTimeout as sleep } from "node:timers/promises";
 import { Client } from "../../clients/node/src/promises.ts";
@@ -17,7 +17,7 @@ export function clientOf(ports: readonly number[], requestTimeoutMs = 30_000): C
   );
 }
 
-/** The name of the first topic that one of these nodes has made. */
+/** Returns the name of the first topic that any of these nodes creates. */
 export async function firstTopic(ports: readonly number[], prefix: string): Promise<string> {
   const { promise, resolve } = Promise.withResolvers<string>();
   const open = new Set<Client>();
@@ -44,7 +44,7 @@ export async function firstTopic(ports: readonly number[], prefix: string): Prom
   return await promise;
 }
 
-/** The first record that is acknowledged in that topic. */
+/** Resolves once a record in the topic has been acknowledged. */
 export async function firstAck(ports: readonly number[], topic: string): Promise<void> {
   const client = clientOf(ports);
   const untilMs = performance.now() + WITHIN_MS;

@@ -1,5 +1,5 @@
-// Three nodes on this machine, Gofka's or Kafka's, with the same settings of the quorum: started at once,
-// killed, frozen and started again one by one.
+// A local three-node cluster of Gofka or Kafka, with the same quorum settings for both. Nodes start
+// together and can be killed, frozen and restarted individually.
 
 import { randomBytes } from "node:crypto";
 import { readFileSync } from "node:fs";
@@ -16,7 +16,7 @@ import { environmentOfService } from "../sides.ts";
 export type Maker = "gofka" | "kafka";
 
 const NODES = 3;
-/** Kafka's defaults, said to both. */
+/** Kafka's defaults, set explicitly on both sides. */
 const timeouts = {
   "controller.quorum.election.timeout.ms": "1000",
   "controller.quorum.fetch.timeout.ms": "2000",
@@ -68,7 +68,7 @@ export class ThreeNodes {
     return new ThreeNodes(maker, directory, workers, plans);
   }
 
-  /** Kafka has to format its directories first, which is nothing of a start. */
+  /** Formats Kafka's directories ahead of time, so that formatting isn't counted as startup. */
   async prepare(): Promise<void> {
     if (this.maker === "gofka") return;
     for (const at of this.plans.keys()) await prepareKafka(this.kafkaOptions(at));
@@ -98,7 +98,7 @@ export class ThreeNodes {
     return { directory, port, settings, clusterId: this.clusterId };
   }
 
-  /** The place of the node that leads the quorum. */
+  /** Returns the index of the quorum leader. */
   async leader(): Promise<number> {
     for (;;) {
       const view = await viewQuorum(this.plans.filter((_, at) => this.brokers[at] !== undefined));
@@ -107,7 +107,7 @@ export class ThreeNodes {
     }
   }
 
-  /** Until all brokers are there and unfenced. */
+  /** Waits until all brokers are registered and unfenced. */
   async whole(): Promise<void> {
     for (;;) {
       const view = await viewQuorum(this.plans);
@@ -126,7 +126,7 @@ export class ThreeNodes {
     await broker?.kill();
   }
 
-  /** Proportional share of all three, in MiB. */
+  /** Returns the combined proportional set size (PSS) of the three nodes in MiB. */
   pssMiB(): number {
     const kibibytes = this.brokers.map((broker) => {
       const text = readFileSync(`/proc/${broker!.pid}/smaps_rollup`, "utf8");

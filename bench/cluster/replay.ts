@@ -1,4 +1,4 @@
-// A metadata log of 100,000 records, and how much longer a node takes to be ready with it than without.
+// Measures how much a metadata log of 100,000 records adds to a node's startup time.
 
 import { mkdtempSync } from "node:fs";
 import { join } from "node:path";
@@ -12,7 +12,7 @@ const keys = ["retention.ms", "segment.bytes", "retention.bytes", "max.message.b
 const TOPIC = 2;
 const TIMES = 5;
 
-/** How much longer each of some starts took, in milliseconds, than one without the log. */
+/** Returns the extra startup time in milliseconds for each of several runs. */
 export async function replayTimes(scratch: string): Promise<readonly number[]> {
   const full = mkdtempSync(join(scratch, "replay-"));
   const bare = mkdtempSync(join(scratch, "bare-"));
@@ -32,7 +32,7 @@ export async function replayTimes(scratch: string): Promise<readonly number[]> {
   return extra;
 }
 
-/** Each setting of a topic that changes is a record. */
+/** Each topic config change writes one metadata record. */
 async function fill(port: number): Promise<void> {
   const client = clientOf([port]);
   const names = Array.from({ length: TOPICS }, (_, at) => `topic-${at}`);

@@ -1,5 +1,5 @@
-// Envelopes to another process and back over the real Peers port, as Raft's messages go: packed, sent by
-// gRPC, unpacked, and the same again.
+// Measures round trips to another process over the real Peers port. Messages take the same path as
+// Raft's: encoded, sent over gRPC, and decoded, in both directions.
 
 import { spawn } from "node:child_process";
 import { join } from "node:path";
@@ -16,7 +16,7 @@ export function echoOptions(nodeId: number): PeersOptions {
   return { hello, messageBytesMax: PEER_MESSAGE_BYTES_MAX };
 }
 
-/** What an append with one small batch weighs. */
+/** About the size of an append with one small batch. */
 const message = [
   "raft",
   { kind: "append", term: 7, round: 1, from: 1000, bytes: new Uint8Array(200) },
@@ -25,7 +25,7 @@ const WARM = 2_000;
 
 export type RoundTrips = { readonly p50Us: number; readonly p99Us: number; readonly rate: number };
 
-/** `inFlight` at once; the time of each. */
+/** Times `count` round trips, keeping `inFlight` of them in flight. */
 export async function roundTrips(count: number, inFlight: number): Promise<RoundTrips> {
   const child = spawn(process.execPath, [join(import.meta.dirname, "echo.ts")], {
     stdio: ["ignore", "pipe", "inherit"],
@@ -49,8 +49,8 @@ export async function roundTrips(count: number, inFlight: number): Promise<Round
       for (let i = 0; i < inFlight; i++) send();
     },
     message: (bytes) => {
-      if (!decodePeerMessage(bytes).ok) return reject(new Error("it came back otherwise"));
-      // They come back in order.
+      if (!decodePeerMessage(bytes).ok) return reject(new Error("failed to decode the echoed message"));
+      // Replies arrive in order.
       const tookMs = performance.now() - sentAt[answered++]!;
       if (answered === WARM) warmAt = performance.now();
       if (answered > WARM) times.push(tookMs);

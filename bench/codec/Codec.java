@@ -1,6 +1,6 @@
-// Java's side of the codec benchmark: Kafka's generated classes over the same bytes. Prints one line of
-// JSON: per row microseconds of the thread's CPU time and bytes allocated a call. Buffers of records are
-// handed on by reference, as the broker does it.
+// Java side of the codec benchmark: runs Kafka's generated classes on the same bytes. Prints one
+// line of JSON with the thread CPU time (microseconds) and bytes allocated per call. Record buffers
+// are passed by reference, as in the broker.
 //
 //   java -cp 'test/oracle/lib/*' bench/codec/Codec.java 300 < hex lines: produce, fetch, metadata
 
@@ -31,7 +31,7 @@ import org.apache.kafka.common.requests.ResponseHeader;
 public final class Codec {
     private static final ThreadMXBean THREADS = (ThreadMXBean) ManagementFactory.getThreadMXBean();
     private static final int MEMORY_CALLS = 200;
-    /** Keeps what was made, so that making it cannot be left out. */
+    /** Holds the last result so the JIT can't optimize the call away. */
     private static volatile Object kept;
 
     private interface Decode {
@@ -63,7 +63,7 @@ public final class Codec {
         return String.format("{\"us\":%.4f,\"bytes\":%d}", turn(call, ms), bytesOf(call));
     }
 
-    /** With its header, of eleven bytes for a request and five for a response. */
+    /** Encodes a message with its header: 11 bytes for a request, 5 for a response. */
     private static Object sent(ApiMessage value, short version) {
         if (value instanceof ProduceRequestData) {
             RequestHeaderData data = new RequestHeaderData()
@@ -78,7 +78,7 @@ public final class Codec {
         ApiMessage value = decode.of(new ByteBufferAccessor(buffer.duplicate()));
         ByteBuffer again = MessageUtil.toByteBufferAccessor(value, version).buffer();
         byte[] back = Arrays.copyOfRange(again.array(), 0, again.limit());
-        if (!Arrays.equals(back, bytes)) throw new IllegalStateException(name + ": other bytes");
+        if (!Arrays.equals(back, bytes)) throw new IllegalStateException(name + ": round trip changed the bytes");
         rows.put(name + " decode", measured(() -> decode.of(new ByteBufferAccessor(buffer.duplicate())), ms));
         rows.put(name + " encode", measured(() -> sent(value, version), ms));
     }

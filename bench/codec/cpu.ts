@@ -1,5 +1,5 @@
-// The clock of the codec benchmark: CPU time of this thread. What others do on the machine does not
-// count, nor do the engine's helpers.
+// The codec benchmark's clock: this thread's CPU time, which excludes other processes and V8's
+// helper threads.
 
 export function cpuMs(): number {
   const { user, system } = process.threadCpuUsage();

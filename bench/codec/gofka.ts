@@ -1,4 +1,4 @@
-// Gofka's side of the codec benchmark: the compiled declarations.
+// Gofka side of the codec benchmark: the codecs compiled from the message declarations.
 
 import { FetchResponse } from "../../protocol/src/kafka/messages/01-fetch.ts";
 import { MetadataResponse } from "../../protocol/src/kafka/messages/03-metadata.ts";

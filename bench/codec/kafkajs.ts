@@ -1,6 +1,6 @@
-// kafkajs' side of the codec benchmark: its encoder and decoder. It speaks other versions of these
-// messages, and only a client's half of each, so that the fields are listed here in its manner; it
-// copies record batches when it encodes.
+// kafkajs side of the codec benchmark. kafkajs implements other versions of these messages, and
+// only the client's direction, so they are written out here with its encoder and decoder. Its
+// encoder copies record batches.
 
 import { createRequire } from "node:module";
 import type { Side } from "./messages.ts";
@@ -37,7 +37,7 @@ const EncoderClass = require("kafkajs/src/protocol/encoder") as new () => Encode
 const over = (bytes: Uint8Array): Decoder =>
   new DecoderClass(Buffer.from(bytes.buffer, bytes.byteOffset, bytes.byteLength));
 
-/** Its own `readUVarIntBytes` takes one byte too many. */
+/** The library's `readUVarIntBytes` reads one byte too many. */
 function readBytes(d: Decoder): Buffer | null {
   const length = d.readUVarInt();
   return length === 0 ? null : d.readBytes(length - 1);

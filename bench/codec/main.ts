@@ -1,6 +1,6 @@
-// The codec beside others: decode and encode of the messages of the hot path by Gofka's compiled
-// declarations, by the encoders and decoders of two JavaScript clients and by Kafka's generated classes.
-// The sides take turns, each turn in a process of its own; what counts is CPU time of the one thread.
+// Compares how fast hot-path messages are decoded and encoded by Gofka, two JavaScript clients, and
+// Kafka's generated classes. The sides take turns, each in a fresh process, and are measured in
+// thread CPU time.
 //
 //   npm run bench:codec -- [--rounds 5] [--ms 300] [--sides gofka,kafkajs,platformatic,java]
 
@@ -17,9 +17,9 @@ import type { Started } from "./start.ts";
 const { values: given } = parseArgs({
   options: {
     rounds: { type: "string", default: "5" },
-    /** CPU time that each row is measured for, after as much to warm up. */
+    /** CPU time to measure each row for, after a warm-up of the same length. */
     ms: { type: "string", default: "300" },
-    /** java: Java 17 and Maven are needed. */
+    /** The `java` side requires Java 17 and Maven. */
     sides: { type: "string", default: "gofka,kafkajs,platformatic,java" },
   },
 });
@@ -78,14 +78,14 @@ function printRow(row: RowName): void {
 function printStart(started: readonly Started[]): void {
   const { client, all } = started[0]!.codecs;
   const line = (of: (each: Started) => number) => `${shown(started.map(of))} ms`;
-  console.log(`\nAt the start; goal: 15 ms`);
+  console.log(`\nStartup cost; goal: 15 ms`);
   console.log(
     `  all declarations evaluated, none compiled       ${line(({ declareMs }) => declareMs)}`,
   );
   console.log(
     `  the ${client} codecs of a producer and a consumer   ${line(({ clientMs }) => clientMs)}`,
   );
-  console.log(`  all ${all} (nobody does that)                     ${line(({ allMs }) => allMs)}`);
+  console.log(`  all ${all} (worst case)                            ${line(({ allMs }) => allMs)}`);
 }
 
 if (sides.includes("java")) prepare();
@@ -98,7 +98,7 @@ for (let round = 0; round < Number(given.rounds); round++) {
   started.push(output("node", [join(here, "start.ts")]) as Started);
 }
 console.log(
-  "Microseconds of CPU time a call: median (least .. most), calls a second, bytes allocated",
+  "CPU microseconds per call: median (min .. max), calls per second, bytes allocated",
 );
 for (const row of Object.keys(rows) as RowName[]) printRow(row);
 printStart(started);

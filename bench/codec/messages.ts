@@ -1,5 +1,5 @@
-// What the codec benchmark decodes and encodes: the messages of the hot path, as bytes. Every side
-// decodes them, and encodes what it has decoded; the bytes that come of that must be the same again.
+// The codec benchmark's input: hot-path messages as bytes. Each side decodes them and encodes the
+// result, which must reproduce the original bytes.
 
 import { FetchResponse } from "../../protocol/src/kafka/messages/01-fetch.ts";
 import { MetadataResponse } from "../../protocol/src/kafka/messages/03-metadata.ts";
@@ -7,16 +7,16 @@ import { ProduceRequest } from "../../protocol/src/kafka/messages/00-produce.ts"
 import { Writer } from "../../protocol/src/kafka/wire.ts";
 
 export type MessageName = "produce" | "fetch" | "metadata";
-/** One codec. `value` is what its own `decode` gave. */
+/** A codec under test. `encode` receives the value that its own `decode` returned. */
 export type Side = {
   readonly [M in MessageName]: {
     readonly decode: (bytes: Uint8Array) => unknown;
-    /** Pieces ready to be sent. */
+    /** Returns chunks ready to send. */
     readonly encode: (value: never) => readonly Uint8Array[];
   };
 };
 
-/** What a producer with default settings sends at most for a partition. */
+/** A producer's default `batch.size`. */
 const BATCH_BYTES = 16 * 1024;
 const PARTITIONS = 6;
 const [METADATA_TOPICS, METADATA_PARTITIONS] = [10, 100];

@@ -1,4 +1,4 @@
-// Other people's clients, installed on first use in a folder of their own (peers/), so that the root's `npm ci` stays short.
+// Installs third-party clients into peers/ on first use, which keeps the root's `npm ci` fast.
 
 import { spawnSync } from "node:child_process";
 import { existsSync, readFileSync } from "node:fs";
@@ -15,7 +15,9 @@ function isInstalled([name, version]: readonly [string, string]): boolean {
   return (JSON.parse(readFileSync(file, "utf8")) as { version: string }).version === version;
 }
 
-/** To be called before several processes want them at once. */
+/**
+ * Call this before starting processes that need the clients, so they don't install concurrently.
+ */
 export function installPeers(): void {
   const manifest = readFileSync(join(folder, "package.json"), "utf8");
   const { dependencies } = JSON.parse(manifest) as Manifest;

@@ -1,5 +1,5 @@
-// @platformatic/kafka's side of the codec benchmark: its reader and writer. It has only a client's half
-// of these messages, so that the fields are listed here in its manner.
+// @platformatic/kafka side of the codec benchmark. The library implements only the client's
+// direction of these messages, so they are written out here with its reader and writer.
 
 import type { Side } from "./messages.ts";
 import { platformaticLibrary } from "./platformatic-library.ts";

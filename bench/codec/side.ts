@@ -1,5 +1,6 @@
-// One side of the codec benchmark in a process of its own, so that no side meets the others' types in
-// its compiled code: checks that it gives the bytes back, warms up, measures, and prints each row as JSON.
+// Runs one side of the codec benchmark: checks the round trip, warms up, measures, and prints the
+// rows as JSON. Each side gets its own process so that the others' types don't affect its optimized
+// code.
 //
 //   node bench/codec/side.ts gofka 300
 
@@ -13,10 +14,10 @@ export type Measured = {
   readonly [R in RowName]?: { readonly us: number; readonly bytes: number };
 };
 
-/** Keeps what was made, so that making it cannot be left out. */
+/** Holds the last result so the JIT can't optimize the call away. */
 let kept: unknown;
 
-/** Microseconds a call, over some `ms` of CPU time. */
+/** Runs for `ms` of CPU time and returns the microseconds per call. */
 function turn(run: () => unknown, ms: number): number {
   const startedMs = cpuMs();
   let calls = 0;
@@ -29,7 +30,10 @@ function turn(run: () => unknown, ms: number): number {
 
 const any = { bytes: Infinity, ms: Infinity };
 
-/** Garbage and buffers outside the heap with it; over fewer calls where the collector comes between. */
+/**
+ * Returns bytes allocated per call, including off-heap buffers. Retries with fewer calls if a GC
+ * interferes.
+ */
 function bytesOf(run: () => unknown): number {
   for (let calls = 64; calls > 0; calls >>= 1) {
     const runs = () => {

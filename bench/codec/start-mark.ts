@@ -1,4 +1,4 @@
-// Imported first: by now all files are loaded and none has been evaluated.
+// Imported first, so it runs after all modules are loaded but before any other is evaluated.
 
 import { cpuMs } from "./cpu.ts";
 

@@ -1,5 +1,5 @@
-// What the declarations cost a process: their evaluation, once their files are loaded, and compiling
-// codecs, which is done on first use. Prints CPU milliseconds as JSON.
+// Measures the startup cost of the message declarations: evaluating them, and compiling codecs on
+// first use. Prints CPU milliseconds as JSON.
 //
 //   node bench/codec/start.ts
 
@@ -15,7 +15,7 @@ export type Started = {
   readonly codecs: { readonly client: number; readonly all: number };
 };
 
-/** What a producer and a consumer in a group make a node compile, in both directions. */
+/** The APIs that a producer and a group consumer use. A node compiles both directions. */
 const clientApis = [
   "ApiVersions",
   "Metadata",

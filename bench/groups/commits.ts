@@ -1,4 +1,4 @@
-// Offset commits as load: without members, so that nothing but the commits is measured.
+// Offset commit load. The groups have no members, so only the commits are measured.
 
 import { setTimeout as sleep } from "node:timers/promises";
 import { ErrorCode } from "../../protocol/src/kafka/error-codes.ts";
@@ -43,7 +43,9 @@ export async function commit(
   return bad?.errorCode ?? ErrorCode.NONE;
 }
 
-/** Until there is a coordinator and it has read its log; what the group has committed for a partition. */
+/**
+ * Returns a group's committed offset for a partition, retrying until the coordinator has loaded.
+ */
 export async function committed(
   bootstrap: string,
   groupId: string,
@@ -67,7 +69,7 @@ export async function committed(
   }
 }
 
-/** As many as go in that time, one in flight per connection. Commits per second. */
+/** Commits for `seconds`, with one request in flight per connection. Returns commits per second. */
 export async function commitsPerSecond(
   bootstrap: string,
   topic: string,
@@ -83,7 +85,7 @@ export async function commitsPerSecond(
       let count = 0;
       for (; performance.now() < untilMs; count++) {
         const errorCode = await commit(connection, groupIds[i]!, topic, [i % 6], count);
-        if (errorCode !== ErrorCode.NONE) throw new Error(`a commit is refused: ${errorCode}`);
+        if (errorCode !== ErrorCode.NONE) throw new Error(`commit failed with error code ${errorCode}`);
       }
       return count;
     }),

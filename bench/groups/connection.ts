@@ -1,5 +1,5 @@
-// One connection of the load for groups: requests out, answers matched in order. The same client for both
-// brokers, and as little of it as possible.
+// A minimal Kafka connection for the group benchmarks, used against both brokers. Responses are
+// matched to requests in order.
 
 import type { Socket } from "node:net";
 import { createConnection } from "node:net";

@@ -1,5 +1,5 @@
-// A member of a classic group, as clients are, without what they read: it joins, hands out shares when it
-// leads, sends heartbeats, and joins again when it is told to.
+// A classic group member that consumes nothing. It joins, computes assignments if it's the leader,
+// sends heartbeats, and rejoins on a rebalance.
 
 import { setTimeout as sleep } from "node:timers/promises";
 import { ErrorCode } from "../../protocol/src/kafka/error-codes.ts";
@@ -84,7 +84,7 @@ export class Member {
     this.connection.close();
   }
 
-  /** Without a word: its session runs out. */
+  /** Disconnects without leaving the group, so the session has to expire. */
   close(): void {
     this.isLeaving = true;
     this.connection.close();
@@ -97,7 +97,7 @@ export class Member {
     }
   }
 
-  /** Into the next generation; false when it comes to nothing and is to be tried again. */
+  /** Joins the next generation. Returns false if the join has to be retried. */
   private async join(): Promise<boolean> {
     const { groupId, memberId, connection } = this;
     const joined = await connection.ask(joinApi, {
@@ -113,7 +113,7 @@ export class Member {
     const synced = await connection.ask(syncApi, {
       ...{ groupId, generationId, memberId: joined.memberId, groupInstanceId: null },
       ...{ protocolType, protocolName },
-      // So that everybody knows how many they are.
+      // Each assignment carries the group's size, so members can report it.
       assignments: members.map((each) => {
         const assignment = share.slice();
         new DataView(assignment.buffer).setInt32(0, members.length);
@@ -129,7 +129,7 @@ export class Member {
 
   private async beat(): Promise<void> {
     const { groupId, memberId, generationId } = this;
-    // Not all at once.
+    // Spread the heartbeats over the interval.
     await sleep(Math.random() * this.intervalMs, undefined, { ref: false });
     while (!this.isLeaving) {
       const sentMs = performance.now();
@@ -142,7 +142,7 @@ export class Member {
   }
 }
 
-/** Many members of one group, and the moment when all of them are in one generation. */
+/** The members of one group. Detects when all of them have reached the same generation. */
 export class Crowd {
   readonly members: Member[] = [];
   private readonly generations = new Map<Member, { generationId: number; size: number }>();
@@ -168,7 +168,7 @@ export class Crowd {
     for (const member of this.members) member.start();
   }
 
-  /** Resolves when so many are there and each has its share of the same generation. */
+  /** Resolves once `count` members have their assignments for the same generation. */
   stable(count: number): Promise<void> {
     this.wanted = count;
     return new Promise((resolve) => {

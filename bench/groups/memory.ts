@@ -1,5 +1,5 @@
-// What an idle group keeps in memory, in a node on this thread: bytes of the heap after a collection, with
-// so many groups that have one committed offset each and without.
+// Measures the memory of an idle group with one committed offset. Runs a node on this thread and
+// compares its heap, after garbage collection, before and after creating the groups.
 //
 //   node --expose-gc bench/groups/memory.ts GROUPS
 

@@ -18,7 +18,7 @@ import (
 
 var apiVersions = []byte{0, 0, 0, 10, 0, 18, 0, 0, 0, 0, 0, 7, 0, 0}
 
-// ask sends one whole request and reads the whole answer to it.
+// ask sends a request and discards its response.
 func ask(connection net.Conn, in *bufio.Reader, request []byte) error {
 	if _, err := connection.Write(request); err != nil {
 		return err
@@ -31,7 +31,7 @@ func ask(connection net.Conn, in *bufio.Reader, request []byte) error {
 	return err
 }
 
-// oneRecord is a Produce request with one record for a partition, in bytes.
+// oneRecord encodes a Produce request with a single record.
 func oneRecord(topic string, partition int32, value []byte) []byte {
 	record := kmsg.NewRecord()
 	record.Value = value
@@ -43,7 +43,7 @@ func oneRecord(topic string, partition int32, value []byte) []byte {
 	batch.ProducerID, batch.ProducerEpoch, batch.FirstSequence = -1, -1, -1
 	batch.NumRecords = 1
 	batch.Records = record.AppendTo(nil)
-	// One byte for the length: a record here is shorter than 64 bytes, so its zigzag varint has one.
+	// The record is shorter than 64 bytes, so its zigzag varint length takes one byte.
 	batch.Length = int32(len(batch.AppendTo(nil)) - 12)
 	raw := batch.AppendTo(nil)
 	binary.BigEndian.PutUint32(raw[17:], crc32.Checksum(raw[21:], crc32.MakeTable(crc32.Castagnoli)))
@@ -60,8 +60,8 @@ func oneRecord(topic string, partition int32, value []byte) []byte {
 	return frame
 }
 
-// runConnections opens -connections connections, says so by a line of JSON, and holds them until its
-// standard input ends. With a -rate all of them together send so many Produce requests a second.
+// runConnections opens -connections connections, prints a line of JSON, and holds them until stdin
+// closes. Together they send -rate Produce requests per second.
 func runConnections(ctx context.Context, o options) (any, error) {
 	all := make([]net.Conn, o.connections)
 	for i := range all {

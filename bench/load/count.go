@@ -13,8 +13,8 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 )
 
-// runCount writes 0, 1, 2, ... as text to one partition until stdin ends, with everything that franz-go does
-// by default. Each acknowledged record is a line with its offset, each refused one a line that says why.
+// runCount writes 0, 1, 2, ... as text to one partition until stdin closes, using franz-go's
+// defaults. It prints one line per record: the offset, or the error.
 func runCount(ctx context.Context, o options) (any, error) {
 	producer, err := o.producer(kgo.RecordPartitioner(kgo.ManualPartitioner()))
 	if err != nil {

@@ -15,20 +15,20 @@ import (
 
 const ticksPerSecond = 100
 
-// Turns of each partition.
+// hopRounds is the number of measured rounds per partition.
 const hopRounds = 3
 
-// threadSeconds is the CPU time of each thread of a process. Linux.
+// threadSeconds returns the CPU time of each thread of a process. Linux only.
 func threadSeconds(pid int) (map[string]float64, error) {
 	files, err := filepath.Glob(fmt.Sprintf("/proc/%d/task/*/stat", pid))
 	if err != nil || len(files) == 0 {
-		return nil, fmt.Errorf("no threads of process %d: %w", pid, err)
+		return nil, fmt.Errorf("found no threads for process %d: %w", pid, err)
 	}
 	used := map[string]float64{}
 	for _, file := range files {
 		line, err := os.ReadFile(file)
 		if err != nil {
-			continue // the thread has ended
+			continue // the thread has exited
 		}
 		fields := strings.Fields(string(line[strings.LastIndexByte(string(line), ')')+2:]))
 		user, _ := strconv.ParseFloat(fields[11], 64)
@@ -40,19 +40,19 @@ func threadSeconds(pid int) (map[string]float64, error) {
 
 type oneWay struct {
 	Partition int32 `json:"partition"`
-	// Of the broker, at the steady rate.
+	// Broker CPU time at the steady rate.
 	CPUSeconds float64 `json:"cpuSeconds"`
 	Bytes      int64   `json:"bytes"`
-	// Shares of that CPU time, the busiest thread first.
+	// Each thread's share of that CPU time, busiest first.
 	Threads []float64 `json:"threads"`
-	// One in flight, from the send to its ack.
+	// Time from send to ack with one record in flight.
 	P50 float64 `json:"p50Ms"`
 	P99 float64 `json:"p99Ms"`
 }
 
-// runHop sends to each partition of the topic in turn over one connection, at a steady -rate and then one
-// record at a time, and tells what that costs the broker's threads. A host thread accepted the connection;
-// for partitions that live on another one every batch crosses.
+// runHop produces to each partition in turn over one connection, first at a steady -rate and then
+// one record at a time, and reports the CPU time of the broker's threads. One worker thread owns
+// the connection, so every batch for a partition on another worker crosses threads.
 func runHop(ctx context.Context, o options) (any, error) {
 	client, err := o.producer(kgo.RecordPartitioner(kgo.ManualPartitioner()))
 	if err != nil {
@@ -61,7 +61,7 @@ func runHop(ctx context.Context, o options) (any, error) {
 	defer client.Close()
 	ways := make([]oneWay, o.partitions)
 	used := make([]map[string]float64, o.partitions)
-	// In turns, so that code that grows hot favours nobody; the first round is not counted.
+	// Alternate between partitions so that JIT warm-up favors neither. The first round isn't counted.
 	for round := range hopRounds + 1 {
 		for partition := range ways {
 			ways[partition].Partition = int32(partition)
@@ -79,7 +79,7 @@ func runHop(ctx context.Context, o options) (any, error) {
 	for partition := range ways {
 		ways[partition].share(used[partition])
 	}
-	for round := range 2 { // the first round warms both ways up
+	for round := range 2 { // the first round is warm-up
 		for partition := range ways {
 			way := &ways[partition]
 			taken, err := o.oneByOne(ctx, client, way.Partition)
@@ -94,7 +94,7 @@ func runHop(ctx context.Context, o options) (any, error) {
 	return map[string]any{"ways": ways}, nil
 }
 
-// watched is one turn of a partition at the steady rate.
+// watched measures one round for a partition at the steady rate.
 func (o options) watched(ctx context.Context, client *kgo.Client, way *oneWay, used map[string]float64) error {
 	before, err := threadSeconds(o.brokerPid)
 	if err != nil {
@@ -116,7 +116,7 @@ func (o options) watched(ctx context.Context, client *kgo.Client, way *oneWay, u
 	return nil
 }
 
-// share tells how the CPU time was spread over the busiest threads.
+// share records the busiest threads' shares of the CPU time.
 func (way *oneWay) share(used map[string]float64) {
 	for _, seconds := range used {
 		way.Threads = append(way.Threads, seconds/max(way.CPUSeconds, 1e-9))
@@ -163,7 +163,7 @@ func (o options) oneByOne(ctx context.Context, client *kgo.Client, partition int
 		record := &kgo.Record{Partition: partition, Value: value}
 		var failure error
 		client.Produce(ctx, record, func(_ *kgo.Record, err error) { failure = err })
-		// A flush does not linger.
+		// Flush skips the linger time.
 		if err := client.Flush(ctx); err != nil {
 			return latencies{}, err
 		}

@@ -43,22 +43,23 @@ type throughput struct {
 	RecordsPerSecond float64 `json:"recordsPerSecond"`
 	MiBPerSecond     float64 `json:"mibPerSecond"`
 	Failed           int64   `json:"failed"`
-	// With the warm-up: what the broker's own CPU time is to be held against.
+	// Includes the warm-up, as the broker's CPU time does.
 	TotalBytes       int64   `json:"totalBytes"`
 	ClientCPUSeconds float64 `json:"clientCpuSeconds"`
-	// Of the measured time only; 1 is one core.
+	// In cores, excluding the warm-up.
 	ClientCPUShare float64 `json:"clientCpuShare"`
 	latencies
 }
 
-// Words of which values are made that shall compress like the text that people send.
+// words is the vocabulary for values that should compress like real text.
 var words = strings.Fields("order customer created shipped total currency address street number country " +
 	"product quantity price discount payment pending accepted rejected warehouse carrier parcel returned")
 
-// Of values this large one serves: 64 of 100 MiB would take longer to make than to send.
+// From this size up, one payload is reused: generating 64 values of 100 MiB takes longer than
+// sending them.
 const largeBytes = 1 << 20
 
-// payloads are values used in turn: incompressible bytes, or text.
+// payloads returns the record values to cycle through: incompressible bytes, or text.
 func payloads(o options) [][]byte {
 	random := rand.New(rand.NewSource(1))
 	values := make([][]byte, 64)
@@ -79,8 +80,8 @@ func payloads(o options) [][]byte {
 	return values
 }
 
-// flood keeps the client's buffer full until `done` says stop; returns acked and failed records.
-// One record in 128 is timed. `spread` is for the manual partitioner.
+// flood keeps the client's buffer full until done returns true, and counts acked and failed
+// records. It times one record in 128. spread is the partition count for the manual partitioner.
 func flood(ctx context.Context, client *kgo.Client, values [][]byte, spread int64, keys int, done func(sent int64) bool) (acked, failed int64, sampled []int64) {
 	pool := sync.Pool{New: func() any { return new(kgo.Record) }}
 	var lock sync.Mutex
@@ -188,7 +189,8 @@ func runConsume(ctx context.Context, o options) (any, error) {
 	defer client.Close()
 	started, cpu := time.Now(), cpuSeconds()
 	var records, bytes int64
-	// Not until so many have come: retention may take some away meanwhile.
+	// Read up to the end offsets rather than a record count, because retention may delete records
+	// meanwhile.
 	for len(until) > 0 && (o.records == 0 || records < o.records) {
 		fetches := client.PollFetches(ctx)
 		for _, failure := range fetches.Errors() {
@@ -207,8 +209,8 @@ func runConsume(ctx context.Context, o options) (any, error) {
 	return summary(records, bytes, started, cpu), ctx.Err()
 }
 
-// runRate is an open loop: a record that the client or the broker holds up is not sent less often
-// later, and its latency counts from the moment it should have gone.
+// runRate produces in an open loop: a delayed record doesn't lower the send rate, and its latency
+// is measured from its scheduled send time.
 func runRate(ctx context.Context, o options) (any, error) {
 	client, err := o.producer()
 	if err != nil {
@@ -220,7 +222,7 @@ func runRate(ctx context.Context, o options) (any, error) {
 	counted := int64(float64(o.rate) * o.duration.Seconds())
 	taken := make([]int64, total)
 	var failed atomic.Int64
-	// The runtime rounds short sleeps up to a millisecond; the kernel does not.
+	// Go's runtime rounds short sleeps up to a millisecond, so call nanosleep directly.
 	runtime.LockOSThread()
 	defer runtime.UnlockOSThread()
 	started, cpu := time.Now(), cpuSeconds()
@@ -266,7 +268,7 @@ func runEndToEnd(ctx context.Context, o options) (any, error) {
 	}
 	defer consumer.Close()
 	value := payloads(o)[0]
-	// The first rounds find the end of the log and warm both ways up.
+	// The first rounds find the end of the log and warm up the produce and fetch paths.
 	warm := int64(200)
 	taken := make([]int64, 0, o.records)
 	started, cpu := time.Now(), cpuSeconds()
@@ -282,7 +284,7 @@ func runEndToEnd(ctx context.Context, o options) (any, error) {
 			cancel()
 			seen = fetches.NumRecords()
 			if seen == 0 && round == 0 {
-				break // the consumer found the end after this record: go on with the next
+				break // the consumer started after this record, so skip it
 			}
 			if seen == 0 && waiting.Err() != nil {
 				return nil, errors.New("a produced record was not consumed within 2 s")

@@ -13,7 +13,7 @@ import (
 	"github.com/twmb/franz-go/pkg/sasl/scram"
 )
 
-// login is how the client gets in: by TLS, a certificate, a mechanism of SASL, or none of them.
+// login returns the client options for TLS, a client certificate and SASL, if configured.
 func (o options) login() (opts []kgo.Opt, err error) {
 	if o.authority != "" {
 		config, err := o.tls()
@@ -34,7 +34,7 @@ func (o options) login() (opts []kgo.Opt, err error) {
 	}
 	mechanism, known := mechanisms[o.mechanism]
 	if !known {
-		return nil, fmt.Errorf("mechanism %q is not known", o.mechanism)
+		return nil, fmt.Errorf("unknown mechanism %q", o.mechanism)
 	}
 	return append(opts, kgo.SASL(mechanism)), nil
 }

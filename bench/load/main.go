@@ -1,5 +1,5 @@
-// Load for a Kafka-compatible broker, through franz-go. One process does one thing (the first
-// argument) and prints one JSON line, so that a script can run it against two brokers in turn.
+// Command load generates load for a Kafka-compatible broker with franz-go. The first argument
+// selects the mode. Results are printed as one line of JSON, so scripts can compare brokers.
 package main
 
 import (
@@ -58,21 +58,21 @@ var modes = map[string]struct {
 	help string
 	run  func(context.Context, options) (any, error)
 }{
-	"create":       {"create the topic (-partitions, -configs k=v,k=v); delete it first if it is there", runCreate},
-	"produce":      {"produce as fast as it goes for -duration (or -records)", runProduce},
-	"consume":      {"read the whole topic by assignment, as fast as it goes (-records: stop there)", runConsume},
-	"rate":         {"produce at a steady -rate; latency counts from the intended send", runRate},
-	"transactions": {"-clients commit transactions of -records each, over -partitions; p50 and p99 are those of commits", runTransactions},
-	"end-to-end":   {"one record in flight: produce, see it consumed, then the next", runEndToEnd},
+	"create":       {"create the topic (-partitions, -configs k=v,k=v); delete it first if it exists", runCreate},
+	"produce":      {"produce at full speed for -duration (or -records)", runProduce},
+	"consume":      {"read the whole topic at full speed, without a group (at most -records)", runConsume},
+	"rate":         {"produce at a steady -rate; latency is measured from the scheduled send time", runRate},
+	"transactions": {"-clients commit transactions of -records each, over -partitions; p50 and p99 are commit latencies", runTransactions},
+	"end-to-end":   {"one record in flight: produce it, consume it, repeat", runEndToEnd},
 	"tail":         {"-consumers read the end of a new topic while one producer writes", runTail},
-	"sink":         {"be a broker that keeps nothing", runSink},
-	"connections":  {"hold -connections open until stdin ends; -rate: Produce requests of all of them", runConnections},
-	"hop":          {"one connection to each partition of the topic in turn; CPU of -broker-pid's threads", runHop},
-	"await":        {"wait until every partition of the topic tells its end; print how many records", runAwait},
+	"sink":         {"act as a broker that discards everything", runSink},
+	"connections":  {"hold -connections open until stdin closes; -rate is their total Produce rate", runConnections},
+	"hop":          {"produce to each partition in turn over one connection; report the CPU time of -broker-pid's threads", runHop},
+	"await":        {"wait until every partition reports its end offset; print the record count", runAwait},
 	"verify":       {"produce -records numbered records, read all back by assignment, compare bytes", runVerify},
-	"fill":         {"produce numbered records for -duration; note acked ones in -acked-log", runFill},
-	"count":        {"write 0, 1, 2, ... to -partition at -rate until stdin ends; a line for each that is settled", runCount},
-	"verify-log":   {"check that every record of -acked-log is there, byte for byte", runVerifyLog},
+	"fill":         {"produce numbered records for -duration; record the acked ones in -acked-log", runFill},
+	"count":        {"write 0, 1, 2, ... to -partition at -rate until stdin closes; print each result", runCount},
+	"verify-log":   {"check that every record in -acked-log is in the topic, byte for byte", runVerifyLog},
 }
 
 func usage() {
@@ -85,24 +85,24 @@ func usage() {
 func parse(arguments []string) (o options) {
 	flags := flag.NewFlagSet("load", flag.ExitOnError)
 	flags.StringVar(&o.bootstrap, "bootstrap", "127.0.0.1:9092", "host:port,...")
-	flags.StringVar(&o.authority, "authority", "", "speak TLS, and trust whom this PEM file has signed")
-	flags.StringVar(&o.certificate, "certificate", "", "with -authority: PEM file of the certificate to show, and its key")
-	flags.StringVar(&o.mechanism, "mechanism", "", "log in: PLAIN, SCRAM-SHA-256, SCRAM-SHA-512 or OAUTHBEARER")
-	flags.StringVar(&o.user, "user", "", "who logs in")
-	flags.StringVar(&o.password, "password", "", "of -user")
-	flags.BoolVar(&o.isToken, "delegation-token", false, "-user and -password are those of a delegation token")
-	flags.StringVar(&o.token, "token", "", "for OAUTHBEARER")
+	flags.StringVar(&o.authority, "authority", "", "use TLS, and trust the CA in this PEM file")
+	flags.StringVar(&o.certificate, "certificate", "", "with -authority: PEM file with the client certificate and key")
+	flags.StringVar(&o.mechanism, "mechanism", "", "SASL mechanism: PLAIN, SCRAM-SHA-256, SCRAM-SHA-512 or OAUTHBEARER")
+	flags.StringVar(&o.user, "user", "", "SASL user name")
+	flags.StringVar(&o.password, "password", "", "SASL password")
+	flags.BoolVar(&o.isToken, "delegation-token", false, "-user and -password are a delegation token's id and HMAC")
+	flags.StringVar(&o.token, "token", "", "OAUTHBEARER token")
 	flags.StringVar(&o.topic, "topic", "load", "topic name")
 	flags.IntVar(&o.partitions, "partitions", 6, "create: number of partitions")
 	flags.StringVar(&o.configs, "configs", "", "create: topic configs, k=v,k=v")
 	flags.IntVar(&o.recordBytes, "record-bytes", 100, "size of a record's value")
-	flags.Int64Var(&o.records, "records", 0, "stop after so many records (0: by duration)")
-	flags.DurationVar(&o.duration, "duration", 10*time.Second, "how long to load, after the warm-up")
-	flags.DurationVar(&o.warmup, "warmup", 0, "load that is not counted")
+	flags.Int64Var(&o.records, "records", 0, "number of records to stop after (0: use -duration)")
+	flags.DurationVar(&o.duration, "duration", 10*time.Second, "measurement time, after the warm-up")
+	flags.DurationVar(&o.warmup, "warmup", 0, "warm-up time, not measured")
 	flags.StringVar(&o.acks, "acks", "all", "0, 1 or all")
 	flags.StringVar(&o.codec, "codec", "none", "none, gzip, snappy, lz4, zstd")
 	flags.DurationVar(&o.linger, "linger", 5*time.Millisecond, "producer linger")
-	flags.IntVar(&o.batchBytes, "batch-bytes", 1_000_000, "largest batch")
+	flags.IntVar(&o.batchBytes, "batch-bytes", 1_000_000, "maximum batch size")
 	flags.IntVar(&o.inflight, "inflight", 5, "produce requests in flight per broker")
 	flags.IntVar(&o.buffered, "buffered", 100_000, "records buffered in the client")
 	flags.IntVar(&o.rate, "rate", 10_000, "rate, fill: records per second")
@@ -110,15 +110,15 @@ func parse(arguments []string) (o options) {
 	flags.DurationVar(&o.timeout, "timeout", 60*time.Second, "delivery timeout of a record")
 	flags.Uint64Var(&o.seed, "seed", 1, "fill: number of this run; keeps runs' records apart")
 	flags.BoolVar(&o.even, "even", false, "produce: the same number of records to each of -partitions")
-	flags.IntVar(&o.keys, "keys", 0, "produce: records have one of so many keys, by chance (0: none)")
-	flags.BoolVar(&o.text, "text", false, "values are text, which compresses")
-	flags.IntVar(&o.consumers, "consumers", 1, "tail: readers")
-	flags.IntVar(&o.connections, "connections", 100, "connections: how many")
-	flags.IntVar(&o.brokerPid, "broker-pid", 0, "hop: whose threads' CPU time is told")
-	flags.IntVar(&o.clients, "clients", 1, "produce: so many clients at once, which share -buffered")
-	flags.IntVar(&o.partition, "partition", 0, "count: where to")
-	flags.IntVar(&o.aborted, "aborted", 0, "transactions: how many of a hundred are aborted")
-	flags.BoolVar(&o.committed, "committed", false, "consume: nothing of open and aborted transactions")
+	flags.IntVar(&o.keys, "keys", 0, "produce: number of distinct random keys (0: no keys)")
+	flags.BoolVar(&o.text, "text", false, "use compressible text values")
+	flags.IntVar(&o.consumers, "consumers", 1, "tail: number of readers")
+	flags.IntVar(&o.connections, "connections", 100, "connections: number to open")
+	flags.IntVar(&o.brokerPid, "broker-pid", 0, "hop: process to measure")
+	flags.IntVar(&o.clients, "clients", 1, "produce: number of concurrent clients, which share -buffered")
+	flags.IntVar(&o.partition, "partition", 0, "count: target partition")
+	flags.IntVar(&o.aborted, "aborted", 0, "transactions: percentage to abort")
+	flags.BoolVar(&o.committed, "committed", false, "consume: use read_committed isolation")
 	_ = flags.Parse(arguments)
 	return o
 }
@@ -155,7 +155,7 @@ func (o options) producer(extra ...kgo.Opt) (*kgo.Client, error) {
 	case "0":
 		opts = append(opts, kgo.RequiredAcks(kgo.NoAck()), kgo.DisableIdempotentWrite())
 	default:
-		return nil, fmt.Errorf("acks %q: 0, 1 or all", o.acks)
+		return nil, fmt.Errorf("invalid acks %q: use 0, 1 or all", o.acks)
 	}
 	if o.acks == "0" || o.acks == "1" {
 		opts = append(opts, kgo.MaxProduceRequestsInflightPerBroker(o.inflight))
@@ -166,12 +166,12 @@ func (o options) producer(extra ...kgo.Opt) (*kgo.Client, error) {
 	}
 	codec, known := codecs[o.codec]
 	if !known {
-		return nil, fmt.Errorf("codec %q is not known", o.codec)
+		return nil, fmt.Errorf("unknown codec %q", o.codec)
 	}
 	return o.client(append(append(opts, kgo.ProducerBatchCompression(codec)), extra...)...)
 }
 
-// cpuSeconds is what this process has used so far, in user and in system mode.
+// cpuSeconds returns this process's user and system CPU time.
 func cpuSeconds() float64 {
 	var usage syscall.Rusage
 	_ = syscall.Getrusage(syscall.RUSAGE_SELF, &usage)

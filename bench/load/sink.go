@@ -14,13 +14,13 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 )
 
-// What the sink serves. Produce stays below the versions that name topics by id.
+// sinkVersions has the highest version of each supported API. Produce stops before topic ids.
 var sinkVersions = map[kmsg.Key]int16{kmsg.Produce: 9, kmsg.Metadata: 8, kmsg.ApiVersions: 5, kmsg.InitProducerID: 4}
 
 const sinkFrameBytesMax = 128 << 20
 
-// runSink is a broker that takes everything and keeps nothing: against it the client's own ceiling shows.
-// Any topic that it is asked about has -partitions partitions.
+// runSink acts as a broker that accepts and discards everything, to measure the client's own
+// ceiling. Every topic has -partitions partitions.
 func runSink(ctx context.Context, o options) (any, error) {
 	listener, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
@@ -81,7 +81,7 @@ func sinkAnswer(frame []byte, address *net.TCPAddr, partitions int) ([]byte, err
 	key, version := kmsg.Key(binary.BigEndian.Uint16(frame)), int16(binary.BigEndian.Uint16(frame[2:]))
 	latest, served := sinkVersions[key]
 	if !served || version > latest {
-		return nil, fmt.Errorf("the sink has no %s v%d", key.Name(), version)
+		return nil, fmt.Errorf("the sink doesn't support %s v%d", key.Name(), version)
 	}
 	request := key.Request()
 	request.SetVersion(version)
@@ -91,7 +91,7 @@ func sinkAnswer(frame []byte, address *net.TCPAddr, partitions int) ([]byte, err
 	}
 	body = body[2:]
 	if request.IsFlexible() {
-		body = body[1:] // the header's own tagged fields: clients send none
+		body = body[1:] // skip the header's tagged fields; clients send none
 	}
 	if err := request.ReadFrom(body); err != nil {
 		return nil, err

@@ -14,11 +14,12 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 )
 
-// Records that the producer may be ahead of the slowest reader: so near that everybody stays at the tail.
+// tailAheadMax limits how many records the producer is ahead of the slowest reader, to keep all
+// readers at the tail.
 const tailAheadMax = 8_192
 
-// A reader fetches and walks over batch headers only: with a hundred of them decoding records would
-// cost this process more than the broker.
+// reader fetches batches and parses only their headers. With a hundred readers, decoding the
+// records would cost this process more than the broker.
 type reader struct {
 	client  *kgo.Client
 	topic   string
@@ -70,7 +71,7 @@ func (r *reader) walk(partition int, batches []byte) {
 	for len(batches) >= 61 {
 		length := 12 + int(binary.BigEndian.Uint32(batches[8:]))
 		if length > len(batches) {
-			return // cut by the fetch's limit
+			return // the fetch size limit split this batch
 		}
 		r.next[partition] = int64(binary.BigEndian.Uint64(batches)) + int64(binary.BigEndian.Uint32(batches[23:])) + 1
 		r.records.Add(int64(binary.BigEndian.Uint32(batches[57:])))
@@ -105,8 +106,8 @@ func (o options) readers(ctx context.Context) ([]*reader, error) {
 	return readers, nil
 }
 
-// runTail has -consumers readers at the end of a new topic while one producer writes, never far ahead
-// of the slowest of them. Counted is what all readers got.
+// runTail runs -consumers readers at the end of a new topic while one producer stays just ahead of
+// the slowest. Throughput is the total across all readers.
 func runTail(ctx context.Context, o options) (any, error) {
 	readers, err := o.readers(ctx)
 	if err != nil {
@@ -165,7 +166,7 @@ func runTail(ctx context.Context, o options) (any, error) {
 	acked, failed, _ := flood(ctx, producer, values, 1, 0, lasting(o.duration))
 	for deadline := time.Now().Add(30 * time.Second); slowest() < base+acked && failure.Load() == nil; {
 		if time.Now().After(deadline) {
-			return nil, errors.New("a reader did not get everything within 30 s")
+			return nil, errors.New("a reader did not catch up within 30 s")
 		}
 		time.Sleep(200 * time.Microsecond)
 	}

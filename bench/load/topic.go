@@ -31,11 +31,11 @@ func runCreate(ctx context.Context, o options) (any, error) {
 	err = patiently(func() error {
 		_, err := admin.CreateTopic(ctx, int32(o.partitions), 1, configs, o.topic)
 		return err
-	}, func(err error) bool { return errors.Is(err, kerr.TopicAlreadyExists) }) // the deletion is still under way
+	}, func(err error) bool { return errors.Is(err, kerr.TopicAlreadyExists) }) // the deletion is still in progress
 	if err != nil {
 		return nil, fmt.Errorf("create: %w", err)
 	}
-	// Kafka's controller knows a new topic before its broker does.
+	// Kafka's broker learns of a new topic later than its controller.
 	err = patiently(func() error {
 		listed, err := admin.ListTopics(ctx, o.topic)
 		if err != nil {
@@ -49,7 +49,7 @@ func runCreate(ctx context.Context, o options) (any, error) {
 	return map[string]any{"topic": o.topic, "partitions": o.partitions}, nil
 }
 
-// patiently tries again, for some five seconds, while it fails for what passes by itself.
+// patiently retries for about five seconds while the error is transient.
 func patiently(try func() error, passes func(error) bool) error {
 	for attempt := 0; ; attempt++ {
 		err := try()
@@ -60,7 +60,7 @@ func patiently(try func() error, passes func(error) bool) error {
 	}
 }
 
-// ends tells where each partition of the topic ends, and how many records that makes.
+// ends returns the end offset of each non-empty partition, and the total record count.
 func ends(ctx context.Context, client *kgo.Client, topic string) (map[int32]int64, int64, error) {
 	admin := kadm.NewClient(client)
 	starts, err := admin.ListStartOffsets(ctx, topic)
@@ -89,7 +89,7 @@ func ends(ctx context.Context, client *kgo.Client, topic string) (map[int32]int6
 	return until, total, nil
 }
 
-// assigned is a consumer of the whole topic from its start, by assignment: no group.
+// assigned returns a consumer that reads the whole topic from the start, without a group.
 func (o options) assigned(ctx context.Context) (*kgo.Client, map[int32]int64, error) {
 	probe, err := o.client()
 	if err != nil {
@@ -115,13 +115,13 @@ func (o options) assigned(ctx context.Context) (*kgo.Client, map[int32]int64, er
 		kgo.ConsumePartitions(map[string]map[int32]kgo.Offset{o.topic: from}),
 		kgo.FetchMaxWait(500*time.Millisecond),
 		kgo.FetchIsolationLevel(isolation),
-		// The last record of a log may be the end of a transaction.
+		// The last record in a log may be a transaction marker.
 		kgo.KeepControlRecords(),
 	)
 	return consumer, until, err
 }
 
-// runAwait asks until every partition answers, as after a restart.
+// runAwait polls until every partition responds, for example after a restart.
 func runAwait(ctx context.Context, o options) (any, error) {
 	client, err := o.client(
 		kgo.MetadataMinAge(10*time.Millisecond),

@@ -10,15 +10,15 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 )
 
-// committed is what one transactional producer has done in the measured time.
+// committed holds one transactional producer's results for the measured period.
 type committed struct {
 	transactions int64
 	records      int64
 	took         []int64
 }
 
-// transact commits one transaction after another until `end`. A commit is timed from EndTransaction on, when
-// all records are acknowledged already.
+// transact commits transactions back to back until end. A commit is timed from the EndTransaction
+// call, after all records have been acknowledged.
 func transact(ctx context.Context, o options, number int, warm, end time.Time) (done committed, err error) {
 	client, err := o.producer(
 		kgo.TransactionalID(fmt.Sprintf("%s-%d-%d", o.topic, o.seed, number)),
@@ -43,7 +43,7 @@ func transact(ctx context.Context, o options, number int, warm, end time.Time) (
 			})
 		}
 		if flushed := client.Flush(ctx); flushed != nil || err != nil {
-			return done, fmt.Errorf("records of a transaction: %w, %w", err, flushed)
+			return done, fmt.Errorf("producing in a transaction: %w, %w", err, flushed)
 		}
 		at := time.Now()
 		if err := client.EndTransaction(ctx, random.Intn(100) >= o.aborted); err != nil {
@@ -58,7 +58,8 @@ func transact(ctx context.Context, o options, number int, warm, end time.Time) (
 	return done, nil
 }
 
-// runTransactions has -clients producers, each of which puts -records into a transaction, over -partitions.
+// runTransactions runs -clients producers. Each transaction has -records records spread over
+// -partitions.
 func runTransactions(ctx context.Context, o options) (any, error) {
 	o.records = max(1, o.records)
 	warm := time.Now().Add(o.warmup)

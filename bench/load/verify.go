@@ -15,7 +15,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 )
 
-// numbered is the value of record `number` of run `seed`: the number, then bytes that follow from it.
+// numbered returns a record's value: the seed, the number, and bytes derived from both.
 func numbered(seed, number uint64, size int) []byte {
 	value := make([]byte, max(size, 16))
 	binary.BigEndian.PutUint64(value, seed)
@@ -54,7 +54,7 @@ func (v verified) sound() error {
 	return nil
 }
 
-// each walks the whole topic up to its present end.
+// each visits every record in the topic, up to its current end.
 func (o options) each(ctx context.Context, visit func(*kgo.Record)) (int64, error) {
 	client, until, err := o.assigned(ctx)
 	if err != nil {
@@ -136,7 +136,7 @@ func runVerify(ctx context.Context, o options) (any, error) {
 	return result, result.sound()
 }
 
-// awaitRecords gives records that nobody acked (acks 0) the time to arrive.
+// awaitRecords waits for unacknowledged records (acks=0) to arrive.
 func (o options) awaitRecords(ctx context.Context, records int64) error {
 	client, err := o.client()
 	if err != nil {
@@ -151,8 +151,8 @@ func (o options) awaitRecords(ctx context.Context, records int64) error {
 	}
 }
 
-// runFill produces at most `-rate` records a second until the time is over, whatever happens to the broker meanwhile, and appends one
-// line per acked record to the log: partition, offset, seed, number.
+// runFill produces at most -rate records per second for -duration, even if the broker fails. It
+// appends one line per acked record to the log: partition, offset, seed, number.
 func runFill(ctx context.Context, o options) (any, error) {
 	producer, err := o.producer(kgo.RetryTimeout(o.timeout))
 	if err != nil {

@@ -1,5 +1,6 @@
-// A real Kafka 4.3.1 node, from Maven's artifacts: one process, broker and controller, set up as the
-// benchmark's peer and as the oracle of the foreign clients' runners. As a script:
+// Runs a real Kafka 4.3.1 node (combined broker and controller) from Maven artifacts. Benchmarks
+// compare against it, and third-party client tests use it as the reference. To start one by hand:
+//
 //   node bench/peer/kafka.ts [--port 9192] [--dir DIR] [--set key=value]...
 
 import { spawnSync } from "node:child_process";
@@ -14,7 +15,9 @@ import { freePort, launch } from "../broker.ts";
 const here = import.meta.dirname;
 const library = join(here, "lib");
 
-/** Kafka's jars; fetched by Maven when the one that is needed is missing. */
+/**
+ * Returns the class path for Kafka's jars. Fetches them with Maven if the `needed` jar is missing.
+ */
 export function classPath(needed = "kafka-clients"): string {
   const jars = existsSync(library) ? readdirSync(library) : [];
   if (!jars.some((jar) => jar.startsWith(needed))) {
@@ -25,10 +28,10 @@ export function classPath(needed = "kafka-clients"): string {
   return join(library, "*");
 }
 
-/** It recovers a thousand partitions in 17 s on a machine that has nothing else to do. */
+/** Kafka takes 17 s to recover 1,000 partitions, even on an idle machine. */
 const READY_TIMEOUT_MS = 180_000;
 
-/** Kafka's own defaults for its start script. */
+/** The defaults from Kafka's start script. */
 const jvm = [
   "-Xms1g",
   "-Xmx1g",
@@ -64,14 +67,16 @@ function properties(port: number, controllerPort: number, dataDirectory: string)
 }
 
 export type KafkaOptions = {
-  /** 0: any free one. */
+  /** If 0, a free port is used. */
   readonly port?: number;
-  /** Formatted when it is new. */
+  /** Formatted on first use. */
   readonly directory?: string;
   readonly settings?: Readonly<Record<string, string>>;
-  /** One of several nodes: they share the id, and `controller.quorum.voters` of `settings`. */
+  /**
+   * Set for multi-node clusters. All nodes need the same id and `controller.quorum.voters` setting.
+   */
   readonly clusterId?: string;
-  /** Formatted with these, `name=level`; else with Kafka's defaults. */
+  /** Feature levels to format with, as `name=level`. Default: Kafka's defaults. */
   readonly features?: readonly string[];
   readonly pollMs?: number;
   readonly cores?: string;
@@ -87,7 +92,7 @@ function format(file: string, { features = [], clusterId }: KafkaOptions): void 
   if (formatted.status !== 0) throw new Error(`format: ${formatted.stdout}${formatted.stderr}`);
 }
 
-/** Its directory and its file of settings; formatted when it is new. */
+/** Creates the data directory and the properties file, and formats the directory if it's new. */
 export async function prepareKafka(options: KafkaOptions = {}) {
   const directory = options.directory ?? mkdtempSync(join(tmpdir(), "kafka-peer-"));
   const dataDirectory = join(directory, "data");

@@ -1,5 +1,5 @@
-// A flame graph of a profile: each frame as wide as the time spent in it and below it, callers beneath
-// callees, coloured by stage. What was idle, and the measuring itself, is left out.
+// Draws a flame graph from a profile, colored by stage. Idle time and profiler overhead are left
+// out.
 
 import type { Spent } from "../stages/profiles.ts";
 import type { Place } from "../stages/rules.ts";
@@ -9,7 +9,7 @@ import { element, escapeText, sheet, text } from "./svg.ts";
 const WIDTH = 1_200;
 const TOP = 84;
 const STEP = 17;
-/** Narrower ones are not drawn. */
+/** Frames narrower than this aren't drawn. */
 const PIXELS_MIN = 0.6;
 const CHARACTER_PIXELS = 6.3;
 
@@ -25,7 +25,7 @@ const nameOf = ({ frame: { functionName, url } }: Spent): string => {
   return `${functionName === "" ? "(anonymous)" : functionName}${file === "" ? "" : ` ${file}`}`;
 };
 
-/** Frames of one name above one another's are one flame. */
+/** Merges sibling frames that have the same name into one flame. */
 function flameOf(tree: Spent, into: Map<string, Flame>, inherited: Place): number {
   const place = placeOf(tree.frame) ?? inherited;
   if (place === "idle" || place === "probe") return 0;
@@ -97,7 +97,7 @@ export function flamePicture(tree: Spent, title: string): string {
     width: WIDTH,
     height: TOP + depth * STEP + 16,
     title,
-    subtitle: `one worker thread, ${(total / 1e6).toFixed(1)} s of samples without idle ones; point at a frame for its share`,
+    subtitle: `one worker thread, ${(total / 1e6).toFixed(1)} s of non-idle samples; hover over a frame for its share`,
     content,
   });
 }

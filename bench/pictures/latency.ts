@@ -1,4 +1,4 @@
-// The picture of latency: percentiles of both brokers on one logarithmic axis.
+// Draws the latency chart: both brokers' percentiles on one logarithmic axis.
 
 import type { Recorded, RecordedRow } from "../record.ts";
 import { element, line, logarithmic, sheet, text } from "./svg.ts";
@@ -12,7 +12,7 @@ const GAP = 14;
 
 type Percentile = { readonly name: string; readonly left: number; readonly right: number };
 
-/** What the percentiles are called in a row's figures; its own figure is told by its name. */
+/** Collects a row's percentiles. The main figure's percentile comes from the row's name. */
 function percentilesOf(row: RecordedRow): readonly Percentile[] {
   const own = /\bp[\d.]+/.exec(row.name)?.[0] ?? "p99";
   const named = Object.entries(row.figures).flatMap(([key, { left, right }]) => {
@@ -23,7 +23,7 @@ function percentilesOf(row: RecordedRow): readonly Percentile[] {
   return named.toSorted((a, b) => Number(a.name.slice(1)) - Number(b.name.slice(1)));
 }
 
-/** Without the percentile at its head: the picture shows them all. */
+/** Drops the percentile from the row's name, since the chart shows all of them. */
 const titleOf = (row: RecordedRow): string =>
   row.name.replace(/ ?\bp[\d.]+\b/, "").replace(/^ ?at /, "");
 

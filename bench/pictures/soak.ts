@@ -1,10 +1,10 @@
-// The picture of a long run: memory, descriptors and latency over time, one strip each.
+// Draws the soak test chart: memory, file descriptors, latency and CPU time, in one strip each.
 
 import { element, line, linear, sheet, text } from "./svg.ts";
 
-/** Half a minute of the run. */
+/** Results for a 30-second interval. */
 export type Turn = {
-  /** At its end, from the beginning of the run. */
+  /** End of the interval, in minutes since the run started. */
   readonly minute: number;
   readonly residentMiB: number;
   readonly handles: number;
@@ -17,7 +17,7 @@ export type Turn = {
 export type Soak = {
   readonly at: string;
   readonly recordBytes: number;
-  /** Records a second: what the node could take, and what it was sent. */
+  /** The node's maximum throughput in records per second. `rate` is the rate that was sent. */
   readonly most: number;
   readonly rate: number;
   readonly turns: readonly Turn[];
@@ -37,7 +37,7 @@ const strips: readonly Strip[] = [
   { title: "descriptors", unit: "", of: (turn) => turn.handles },
   { title: "p50", unit: "ms", of: (turn) => turn.p50Ms },
   { title: "p99", unit: "ms", of: (turn) => turn.p99Ms },
-  { title: "CPU of 30 s", unit: "s", of: (turn) => turn.cpuSeconds },
+  { title: "CPU per 30 s", unit: "s", of: (turn) => turn.cpuSeconds },
 ];
 
 function strip({ title, unit, of }: Strip, turns: readonly Turn[], top: number): string[] {
@@ -69,8 +69,8 @@ export function soakPicture({ at, recordBytes, most, rate, turns }: Soak): strin
   return sheet({
     width: WIDTH,
     height: bottom + 10,
-    title: `${minutes.toFixed(0)} minutes at ${share} % of what a node can take`,
-    subtitle: `${rate.toLocaleString("en")} records/s of ${recordBytes} B, open loop, a point for each half minute; ${at.slice(0, 10)}`,
+    title: `${minutes.toFixed(0)} minutes at ${share} % of a node's maximum throughput`,
+    subtitle: `${rate.toLocaleString("en")} records/s of ${recordBytes} B, open loop, one point per 30 s; ${at.slice(0, 10)}`,
     content: [
       ...strips.flatMap((each, index) => strip(each, turns, TOP + index * (HEIGHT + GAP))),
       text(WIDTH - RIGHT, bottom - 12, `${minutes.toFixed(0)} min`, where),

@@ -1,5 +1,5 @@
-// The little that the pictures need of SVG: elements as text, a sheet with a title, scales and ticks. Light
-// and dark follow the reader's own setting.
+// Minimal SVG helpers for the charts: elements, a titled sheet, and scales. Charts follow the
+// reader's light or dark color scheme.
 
 const entities: Readonly<Record<string, string>> = {
   "&": "&amp;",
@@ -17,7 +17,7 @@ type Attributes = Readonly<Record<string, string | number>>;
 const rounded = (value: string | number): string | number =>
   typeof value === "number" ? Number(value.toFixed(2)) : value;
 
-/** `content` is already SVG. */
+/** `content` is SVG and isn't escaped. */
 export function element(name: string, attributes: Attributes, content = ""): string {
   const written = Object.entries(attributes)
     .map(([key, value]) => ` ${key}="${escapeText(String(rounded(value)))}"`)
@@ -44,7 +44,6 @@ export type Sheet = {
   readonly width: number;
   readonly height: number;
   readonly title: string;
-  /** One line below the title. */
   readonly subtitle: string;
   readonly content: readonly string[];
 };
@@ -64,7 +63,7 @@ export function sheet({ width, height, title, subtitle, content }: Sheet): strin
 
 export type Scale = (value: number) => number;
 
-/** From values to places; what lies beyond the ends is drawn at the ends. */
+/** Maps values to coordinates, clamping those outside the domain. */
 export function linear(domain: readonly [number, number], range: readonly [number, number]): Scale {
   const [from, to] = domain;
   return (value) => {

@@ -1,5 +1,5 @@
-// The picture of throughput: how many times Kafka's records per second, row by row, with the spread of the
-// pairs and the goal. The axis doubles from tick to tick, so that twice and half are as far from one.
+// Draws the throughput chart: each row's ratio to Kafka, with its range and goal. The axis is
+// logarithmic, so 2x and 0.5x are equally far from 1x.
 
 import type { Recorded, RecordedRow } from "../record.ts";
 import { element, line, logarithmic, sheet, text } from "./svg.ts";
@@ -15,7 +15,7 @@ function goalOf({ goals }: RecordedRow): number | undefined {
   return own === undefined ? undefined : Number(own.goal.split(" ")[1]);
 }
 
-/** Rows in which more is better and that have both sides. */
+/** Shows the rows that have both sides and where higher is better. */
 export function throughputPicture({ rows, labels, machine, at }: Recorded): string {
   const shown = Object.values(rows).flatMap((row) => {
     const ratio = row.figures[""]?.ratio;

@@ -1,4 +1,4 @@
-// Many connections: what an idle one weighs, and what busy ones do to somebody else's latency.
+// Rows for many connections: memory per connection, and the effect on another client's latency.
 
 import { setTimeout as sleep } from "node:timers/promises";
 import type { Broker } from "../broker.ts";
@@ -9,9 +9,9 @@ import { createTopic, PARTITIONS } from "../row.ts";
 
 const IDLE = 5_000;
 const BUSY = 500;
-/** Of all busy connections together: a Produce request of one record each. */
+/** Total across all busy connections. Each request produces one record. */
 const BUSY_REQUESTS_PER_SECOND = 2_000;
-/** What a broker is given to come to rest before its memory is looked at. */
+/** Time for a broker to settle before its memory is read. */
 const REST_MS = 2_000;
 const TOPIC = "beside";
 
@@ -43,7 +43,7 @@ function connections(count: number, rate: number): ProcessRow {
       const broker = await side.start({ port: 0 });
       await createTopic(side, broker, TOPIC, 1);
       await createTopic(side, broker, "busy", PARTITIONS);
-      // The first ones make code hot and pools full; both are no connection's.
+      // Warm up code and pools first, so that their memory isn't attributed to the connections.
       await (await holdConnections(broker.bootstrap, { connections: 100 })).end();
       await othersP99(broker, settings);
       const withoutMs = await othersP99(broker, settings);

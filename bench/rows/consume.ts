@@ -1,5 +1,5 @@
-// Consume: from the start of a log as fast as it goes, and at its tail with one, ten and a hundred
-// readers, who have to be told of every batch as it comes.
+// Rows for consuming: from the start of a log at full speed, and at its tail with 1, 10 and 100
+// readers.
 
 import { CPU } from "../figures.ts";
 import { throughputTimes, timesOrLess } from "../goals.ts";
@@ -7,10 +7,10 @@ import { load } from "../load.ts";
 import type { Rows, SteadyRow } from "../row.ts";
 import { createTopic, measuredLoad, PARTITIONS } from "../row.ts";
 
-/** Kafka hands files to the socket by sendfile; Node has no such thing, so twice its CPU time is allowed. */
+/** Kafka uses sendfile and Node.js can't, so the goal allows twice Kafka's CPU time. */
 const goals = [throughputTimes(1), timesOrLess(2, CPU)];
 
-/** What is there to be read for each second of the measurement, records' overhead and all. */
+/** Bytes to write beforehand for each second of measurement, including record overhead. */
 const FILL_BYTES_PER_SECOND = 250 * 2 ** 20;
 
 function fromTheStart(recordBytes: number): SteadyRow {

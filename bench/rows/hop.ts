@@ -1,9 +1,9 @@
-// What it costs when the worker that has the connection is not the one that has the partition.
+// Measures the cost of a hop: the connection is on one worker and the partition on another.
 //
-// Neither client nor bench decides where things live: the kernel picks the worker of a connection, and a
-// partition's place follows from its topic's id. But partitions 0 and 1 of a topic live on two different
-// ones of two workers, so over one connection every batch of one of them crosses and none of the other's
-// does. Which is which shows in the CPU time of the worker threads.
+// The benchmark can't control placement. The kernel picks a connection's worker, and the topic id
+// determines a partition's. But with two workers, partitions 0 and 1 are always on different ones.
+// Over a single connection, all batches of one partition hop and none of the other's do. The
+// threads' CPU times show which is which.
 
 import { orLess } from "../goals.ts";
 import { load } from "../load.ts";
@@ -13,7 +13,7 @@ import { createTopic } from "../row.ts";
 type Way = {
   readonly cpuSeconds: number;
   readonly bytes: number;
-  /** Shares of the CPU time, the busiest thread first. */
+  /** Each thread's share of the CPU time, busiest first. */
   readonly threads: readonly number[];
   readonly p50Ms: number;
   readonly p99Ms: number;
@@ -21,17 +21,17 @@ type Way = {
 
 export type Crossing = { readonly none: Way; readonly all: Way };
 
-/** How much larger the second thread's share has to be, so that there is no doubt. */
+/** Minimum difference in the second thread's share for the result to be unambiguous. */
 const DIFFERENCE_MIN = 0.05;
 
-/** Where batches cross, two worker threads are at work; where they do not, one. */
+/** Identifies the partition whose batches hop: it keeps two worker threads busy instead of one. */
 export function crossing([one, other]: readonly Way[]): Crossing {
   if (one === undefined || other === undefined) throw new Error("a hop needs two partitions");
   const second = (way: Way): number => way.threads[1] ?? 0;
   const [none, all] = second(one) < second(other) ? [one, other] : [other, one];
   if (second(all) - second(none) < DIFFERENCE_MIN) {
     throw new Error(
-      "it cannot be told where batches cross: both partitions keep as many threads busy",
+      "can't determine which partition hops: both keep the same number of threads busy",
     );
   }
   return { none, all };

@@ -1,4 +1,4 @@
-// Latency: at a steady rate, and of one record at a time.
+// Rows for latency: at a steady rate, and with one record in flight.
 
 import { timesOrLess } from "../goals.ts";
 import type { LoadOptions } from "../load.ts";
@@ -23,7 +23,10 @@ function withPercentiles(measurement: Measurement): Measurement {
   return { ...measurement, notes: { p50: p50Ms, "p99.9": p999Ms } };
 }
 
-/** An open loop: a record that is held up makes no other go later, and counts from when it was due. */
+/**
+ * Uses an open loop: a delayed record doesn't delay others, and its latency counts from its
+ * scheduled time.
+ */
 function steady(recordBytes: number): SteadyRow {
   const topic = `steady-${recordBytes}`;
   return {
@@ -41,7 +44,7 @@ function steady(recordBytes: number): SteadyRow {
   };
 }
 
-/** What is left of the latency when no broker holds anything up: nobody's can be less. */
+/** Measures the client's own latency against the sink. No broker can do better. */
 function floor(recordBytes: number): ProcessRow {
   return {
     kind: "process",
@@ -58,7 +61,7 @@ function floor(recordBytes: number): ProcessRow {
 }
 
 const ROUNDS = 2_000;
-/** Of the generator, before it counts. */
+/** Warm-up rounds that the generator runs before measuring. */
 const WARM_ROUNDS = 200;
 const CPU_PER_ROUND = "broker CPU us per round trip";
 

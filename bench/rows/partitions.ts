@@ -1,5 +1,4 @@
-// Many partitions: a thousand that get their first records, are killed and come back, and ten thousand
-// that are only there.
+// Rows for many partitions: first writes and crash recovery with 1,000, and startup with 10,000.
 
 import { readdirSync } from "node:fs";
 import { setTimeout as sleep } from "node:timers/promises";
@@ -11,9 +10,9 @@ import { createTopic } from "../row.ts";
 import { baseOf, POLL_MS } from "./start.ts";
 
 const THOUSAND = 1_000;
-/** Of 1,000 bytes each: 200 KiB a partition. */
+/** Records of 1,000 bytes, or about 200 KiB per partition. */
 const RECORDS_EACH = 200;
-/** What a node is given to come to rest before its memory is looked at. */
+/** Time for a node to settle before its memory is read. */
 const REST_MS = 2_000;
 
 async function allAnswer(broker: Broker, topic: string): Promise<number> {
@@ -62,7 +61,7 @@ const thousand: ProcessRow = {
     const restartMs = performance.now() - startedMs;
     const extraMiB = (await memoryAtRest(again)) - emptyMiB;
     await again.kill();
-    if (back !== records) throw new Error(`${side.label}: ${back} records came back`);
+    if (back !== records) throw new Error(`${side.label}: only ${back} records after the restart`);
     const notes = { [RESTART]: restartMs, [MEMORY]: (extraMiB * 1_024) / THOUSAND };
     return { value: seconds * 1_000, notes };
   },
@@ -81,7 +80,7 @@ const tenThousand: ProcessRow = {
   name: `start with ${TEN_THOUSAND} partitions on one node, until all answer`,
   unit: "ms",
   better: "less",
-  method: `${TOPICS} topics; created, one record in each partition, stopped in good order, started`,
+  method: `${TOPICS} topics; created, one record in each partition, shut down gracefully, restarted`,
   goals: [orLess(5_000), orLess(2_000, "open files"), orLess(20, MEMORY)],
   measure: async (side) => {
     const emptyMiB = await emptyNodeMiB(side);
@@ -104,7 +103,7 @@ const tenThousand: ProcessRow = {
     const resident = await memoryAtRest(again);
     const memory = ((resident - emptyMiB) * 1_024) / TEN_THOUSAND;
     await again.stop();
-    if (back !== TEN_THOUSAND) throw new Error(`${back} records came back`);
+    if (back !== TEN_THOUSAND) throw new Error(`only ${back} records after the restart`);
     const notes = { "open files": files, [MEMORY]: memory, "create ms": createMs };
     return { value, notes: { ...notes, "first answer ms": again.firstAnswerMs } };
   },

@@ -1,5 +1,5 @@
-// Produce as fast as it goes: batched, synced, compressed, by franz-go and by Apache's own tool, and the
-// ceiling of the client itself, against a sink that keeps nothing.
+// Rows for producing at full speed: batched, synced and compressed, with franz-go and with Apache's
+// tool. The ceiling rows run the client against a sink that discards everything.
 
 import { producerPerformance } from "../apache.ts";
 import { CPU } from "../figures.ts";
@@ -52,7 +52,10 @@ function produce(what: Produce): SteadyRow {
   };
 }
 
-/** Its producer takes a number of records and not a time: about what a laptop's core can do. */
+/**
+ * Apache's tool takes a record count instead of a duration. This estimates the rate of one laptop
+ * core.
+ */
 const apacheRecordsPerSecond = (recordBytes: number): number => 40_000_000 / (recordBytes + 60);
 
 function apache(what: Produce): SteadyRow {
@@ -94,7 +97,7 @@ const batched = [throughputTimes(1.2), lessCpu];
 const synced = (times: number): readonly Goal[] => [throughputTimes(times), lessCpu];
 const bytes = { "100": 100, "1k": 1_024 };
 
-/** The same for both sizes of record: `produce-100`, `produce-1k`. */
+/** Defines a row for both record sizes, such as `produce-100` and `produce-1k`. */
 function bothSizes(
   name: (size: string) => string,
   row: (recordBytes: number) => Rows[string],

@@ -1,4 +1,4 @@
-// The start of a node, and the memory of one: at rest, and under the full produce load.
+// Rows for a node's startup time, and for its memory when idle and under full produce load.
 
 import { mkdirSync, mkdtempSync, rmSync, symlinkSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -13,14 +13,14 @@ import { createTopic } from "../row.ts";
 
 export const POLL_MS = 2;
 
-/** What `start` takes as its directory. Kafka's is the parent of its log directory. */
+/** Returns the directory to pass to `start`. For Kafka, that's the parent of its log directory. */
 export function baseOf(broker: Broker): string {
   return broker.name === "kafka" ? dirname(broker.dataDirectory) : broker.dataDirectory;
 }
 
 const root = join(import.meta.dirname, "../..");
 
-/** By npx from a project that has the package installed, which is how many will start it. */
+/** Times a start through npx in a project that has the package installed, as many users run it. */
 async function firstAnswerByNpx(dataDirectory: string): Promise<number> {
   const project = mkdtempSync(join(tmpdir(), "bench-npx-"));
   mkdirSync(join(project, "node_modules/.bin"), { recursive: true });
@@ -65,7 +65,7 @@ const start: ProcessRow = {
   },
 };
 
-/** What a node is given to come to rest before its memory is looked at. */
+/** Time for a node to settle before its memory is read. */
 const REST_MS = 2_000;
 const IDLE = "idle MiB";
 

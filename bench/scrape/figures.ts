@@ -1,4 +1,4 @@
-// What a node's threads and its clients have of something that is done to it, in columns.
+// Collects client latency and per-thread CPU time during an operation, and prints them as a table.
 
 import type { ChildProcess } from "node:child_process";
 import { readdirSync, readFileSync } from "node:fs";
@@ -9,7 +9,7 @@ import { answerOf } from "./outsiders.ts";
 const median = (values: readonly number[]): number =>
   values.toSorted((a, b) => a - b)[Math.floor(values.length / 2)]!;
 
-/** Milliseconds for which each thread has had a processor. */
+/** Returns each thread's CPU time in milliseconds. */
 function threadTimes(): Map<string, number> {
   const times = new Map<string, number>();
   for (const id of readdirSync("/proc/self/task")) {
@@ -25,7 +25,7 @@ export class Figures {
   readonly #turns = new BroadcastChannel(CHANNEL);
   readonly #columns = new Map<string, Map<string, number[]>>();
 
-  /** `client`: one that asks the node all the time. */
+  /** `client` is a process that sends requests to the node continuously. */
   constructor(client: ChildProcess) {
     this.#client = client;
   }
@@ -35,15 +35,15 @@ export class Figures {
     await this.#longestTurnMs();
     const before = threadTimes();
     await work();
-    this.note(column, "a client waits", await answerOf<number>(this.#client));
-    this.note(column, "the longest turn", await this.#longestTurnMs());
+    this.note(column, "longest client wait", await answerOf<number>(this.#client));
+    this.note(column, "longest turn", await this.#longestTurnMs());
     for (const [name, ms] of threadTimes()) {
       const spent = ms - (before.get(name) ?? 0);
       if (spent > 0.5) this.note(column, `CPU of ${name}`, spent);
     }
   }
 
-  /** Of the only worker, since it was asked last. */
+  /** Returns the worker's longest turn since the previous call. */
   async #longestTurnMs(): Promise<number> {
     const answer = new Promise<number>((resolve) => {
       this.#turns.onmessage = ({ data }) => resolve(data as number);
@@ -65,7 +65,7 @@ export class Figures {
       values === undefined
         ? ""
         : `${median(values).toFixed(1)} (${Math.min(...values).toFixed(1)})`;
-    console.log("milliseconds in the median, and at least");
+    console.log("milliseconds: median (minimum)");
     console.log(`${"".padEnd(24)}${columns.map(([name]) => name.padStart(16)).join("")}`);
     for (const name of names) {
       const cells = columns.map(([, rows]) => told(rows.get(name)).padStart(16));

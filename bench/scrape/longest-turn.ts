@@ -1,6 +1,6 @@
-// Loaded into every thread of a node (`--import`): whoever asks on the channel hears for how long the actors of its worker
-// have kept their thread at most since the last question. For so long a client had to wait. Time in which others had the
-// processor does not count, so a busy machine can be measured on too.
+// A probe that is loaded into every thread of a node with `--import`. It replies on a channel with
+// the longest time that actors blocked their worker since the previous query. Time spent waiting
+// for a CPU is excluded, so it works on a busy machine too.
 
 import { openSync, readSync } from "node:fs";
 import { BroadcastChannel } from "node:worker_threads";
@@ -16,7 +16,7 @@ let hasWorker = false;
 const schedule = openSync("/proc/thread-self/schedstat", "r");
 const text = Buffer.alloc(64);
 
-/** Milliseconds for which this thread has waited for a processor. */
+/** Returns the milliseconds that this thread has spent waiting for a CPU. */
 function waitedMs(): number {
   const length = readSync(schedule, text, 0, text.length, 0);
   return Number(text.toString("latin1", 0, length).split(" ")[1]) / 1e6;

@@ -1,5 +1,5 @@
-// Processes beside a node that is scraped: one scrapes it whenever it is told to, as Prometheus does, the other is a client
-// that asks all the time and notes how long it has to wait.
+// Child processes for the scrape benchmark. One scrapes the node on demand, as Prometheus does. The
+// other sends requests continuously and records their latency.
 
 import type { ChildProcess } from "node:child_process";
 import { fork } from "node:child_process";
@@ -8,17 +8,17 @@ import { get } from "node:http";
 import { setTimeout as sleep } from "node:timers/promises";
 import { TestClient } from "../../test/support/kafka-client.ts";
 
-/** So often a client asks: it is to see every turn that is long, and to leave the processor to others. */
+/** Short enough to catch every long turn, and long enough to leave the CPU mostly free. */
 const ASK_EVERY_MS = 1;
 
 export type Scraped = {
   readonly ms: number;
   readonly bytes: number;
-  /** Null: it was compressed, and nobody has looked. */
+  /** Null if the response was compressed, since it isn't parsed. */
   readonly collectedMs: number | null;
 };
 
-/** `where`: what it is to ask. */
+/** `where` is the metrics URL or the bootstrap address. */
 export function begin(role: "scrape" | "ask", where: string): ChildProcess {
   return fork(import.meta.filename, [role, where], { execArgv: [] });
 }
@@ -29,7 +29,7 @@ export async function answerOf<T>(child: ChildProcess, question = "now"): Promis
   return answer;
 }
 
-/** `encoding`: gzip is what Prometheus asks for. */
+/** Prometheus requests the gzip encoding. */
 function scrape(url: string, encoding: string): Promise<Scraped> {
   const begunMs = performance.now();
   return new Promise((resolve, reject) => {
@@ -56,7 +56,7 @@ function scrapeWhenAsked(url: string): void {
   });
 }
 
-/** Tells how long it has waited at most since it was asked last. */
+/** Replies to each message from the parent with the highest latency since the previous one. */
 async function askAllTheTime(brokers: string): Promise<void> {
   const client = new TestClient(brokers);
   let mostMs = 0;

@@ -1,11 +1,11 @@
-// How many batches a topic has on disk, and how many bytes they are: counted from their headers.
+// Counts a topic's batches and bytes on disk by reading the batch headers.
 
 import { closeSync, openSync, readdirSync, readSync } from "node:fs";
 import { join } from "node:path";
 
 export type Batches = { readonly count: number; readonly bytes: number };
 
-/** Base offset and length: all that is needed to find the next batch. */
+/** Base offset and length, which is enough to find the next batch. */
 const HEAD_BYTES = 12;
 
 function batchesOf(file: string): Batches {

@@ -1,12 +1,12 @@
-// Counts the bytes that JavaScript copies from one buffer to another, and where. Every way of copying
-// that this code base uses is wrapped; copies of fewer bytes than a batch header are left alone.
+// Counts the bytes that JavaScript copies between buffers, by call stack. Wraps every copy method
+// that this code base uses, and ignores copies smaller than a batch header.
 
 export type Copies = { [stack: string]: { calls: number; bytes: number } };
 
 const BYTES_MIN = 61;
 const seen: Copies = {};
 
-/** The frames above the copy, as `function@file:line`, the nearest first. */
+/** Records a copy under its call stack, innermost frame first. */
 function note(bytes: number): void {
   if (bytes < BYTES_MIN) return;
   const { stackTraceLimit } = Error;
@@ -21,7 +21,7 @@ function note(bytes: number): void {
 
 type Method = (this: Uint8Array, ...given: never[]) => unknown;
 
-/** `bytesOf` sees what the call was given and what came of it. */
+/** Wraps a method. `bytesOf` derives the bytes copied from its arguments and result. */
 function wrap(
   owner: object,
   name: string,

@@ -1,6 +1,6 @@
-// Loaded into every thread of a node that is profiled (`--import`), before its own code. A signal to the
-// process starts the measurement in all threads, the next one ends it and has each thread write what it
-// saw. What is measured is named by GOFKA_PROBE, where it goes by GOFKA_PROBE_DIR.
+// A profiler that is loaded into every thread of a node with `--import`. The first SIGUSR2 starts
+// it in all threads; the second stops it and makes each thread write its results. GOFKA_PROBE
+// selects the measurement and GOFKA_PROBE_DIR the output directory.
 
 import { renameSync, writeFileSync } from "node:fs";
 import { Session } from "node:inspector";
@@ -10,7 +10,7 @@ import { copiesSeen, watchCopies } from "./copies.ts";
 
 const kind = process.env["GOFKA_PROBE"];
 const directory = process.env["GOFKA_PROBE_DIR"] ?? ".";
-/** Half of a small turn's time. */
+/** About half the duration of a short turn. */
 const CPU_INTERVAL_US = 250;
 const ALLOCATION_INTERVAL_BYTES = 4_096;
 
@@ -58,7 +58,7 @@ function toggle(): void {
 
 const channel = new BroadcastChannel("gofka-probe");
 channel.onmessage = toggle;
-// Node's types do not know that it can be let go.
+// `unref` is missing from Node's types.
 (channel as unknown as { unref(): void }).unref();
 if (isMainThread) {
   process.on("SIGUSR2", () => {

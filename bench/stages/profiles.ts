@@ -1,4 +1,4 @@
-// What the probes wrote, added up by stage: samples of CPU time, sampled allocations, counted copies.
+// Sums the probes' output by stage: CPU samples, allocation samples and copies.
 
 import type { Copies } from "./copies.ts";
 import type { Frame, Place } from "./rules.ts";
@@ -11,7 +11,7 @@ export type CpuProfile = {
     readonly children?: readonly number[];
   }[];
   readonly samples: readonly number[];
-  /** Microseconds before each sample. */
+  /** Microseconds since the previous sample. */
   readonly timeDeltas: readonly number[];
 };
 
@@ -21,14 +21,14 @@ export type HeapNode = {
   readonly children: readonly HeapNode[];
 };
 
-/** A tree of frames, each with what was spent in it itself. */
+/** A call tree. `self` excludes the cost of callees. */
 export type Spent = {
   readonly frame: Frame;
   readonly self: number;
   readonly children: readonly Spent[];
 };
 
-/** Microseconds. A sample stands for the time since the one before it. */
+/** Builds a call tree in microseconds. Each sample is charged the time since the previous one. */
 export function spentCpu({ nodes, samples, timeDeltas }: CpuProfile): Spent {
   const self = new Map<number, number>();
   for (const [index, id] of samples.entries()) {
@@ -42,7 +42,7 @@ export function spentCpu({ nodes, samples, timeDeltas }: CpuProfile): Spent {
   return spent(nodes[0]!.id);
 }
 
-/** Bytes. */
+/** Builds a call tree in bytes. */
 export function spentHeap({ callFrame, selfSize, children }: HeapNode): Spent {
   return { frame: callFrame, self: selfSize, children: children.map(spentHeap) };
 }
@@ -66,7 +66,10 @@ export function byPlace(
 
 const stackLine = /^(?:(.*) \()?((?:file:|node:|gofka\/|<)[^()]*?)(?::\d+:\d+)?\)?$/;
 
-/** `Worker.take (file:///src/runtime/worker.ts:173:17)`: classes are not part of a profile's names. */
+/**
+ * Parses a stack line such as `Worker.take (file:///src/runtime/worker.ts:173:17)`. Drops the class
+ * name, as profiles do.
+ */
 export function frameOf(line: string): Frame {
   const [, name = "", url = ""] = stackLine.exec(line) ?? [];
   return {
@@ -79,7 +82,7 @@ export function frameOf(line: string): Frame {
   };
 }
 
-/** Bytes that were copied. */
+/** Sums the bytes copied by stage. */
 export function copiesByPlace(copies: Copies): ByPlace {
   const sums: ByPlace = new Map();
   for (const [stack, { bytes }] of Object.entries(copies)) {

@@ -1,5 +1,5 @@
-// The stages that a batch goes through, and which code belongs to which. What no rule names belongs to
-// whoever called it, so Node's own streams count where the socket that drives them does.
+// Maps code to the stages that a batch passes through. A frame that matches no rule is charged to
+// its caller's stage.
 
 export const stages = [
   "socket read",
@@ -19,7 +19,7 @@ export const stages = [
 ] as const;
 
 export type Stage = (typeof stages)[number];
-/** Not the node's own: it waits, or is being measured. */
+/** A stage, or time that isn't the node's own work: idling and profiler overhead. */
 export type Place = Stage | "idle" | "probe";
 
 export type Frame = { readonly url: string; readonly functionName: string };
@@ -30,7 +30,7 @@ type Rule = {
   readonly name?: RegExp;
 };
 
-/** The first that fits decides. */
+/** The first matching rule wins. */
 const rules: readonly Rule[] = [
   { place: "idle", name: /^\(idle\)$/ },
   { place: "collector", name: /^\(garbage collector\)$/ },

@@ -1,21 +1,21 @@
-// The per-stage table: what each stage costs a batch and a byte.
+// Renders the table of each stage's cost per batch and per byte.
 
 import type { Batches } from "./batches.ts";
 import type { ByPlace } from "./profiles.ts";
 import { stages } from "./rules.ts";
 
 export type StageCosts = {
-  /** Microseconds of CPU time, and the batches they were spent on. */
+  /** CPU time in microseconds, and the batches that it was spent on. */
   readonly cpu: { readonly sums: ByPlace; readonly of: Batches };
   /** Bytes copied in JavaScript. */
   readonly copies: { readonly sums: ByPlace; readonly of: Batches };
-  /** Bytes allocated in JavaScript's heap. */
+  /** Bytes allocated on the JavaScript heap. */
   readonly allocations: { readonly sums: ByPlace; readonly of: Batches };
-  /** Without strace there is nothing to count. */
+  /** Undefined if strace isn't installed. */
   readonly systemCalls: { readonly sums: ByPlace; readonly of: Batches } | undefined;
 };
 
-/** Nanoseconds per KiB of every stage, and of all together. */
+/** Nanoseconds per KiB for each stage, plus the total as `all`. */
 export type StageTimes = Readonly<Record<string, number>>;
 
 export function stageTimes({ cpu }: StageCosts): StageTimes {
@@ -41,7 +41,7 @@ const NS_PER_KIB = head.indexOf("ns per KiB");
 
 const some = (value: number, digits: number): string => (value === 0 ? "" : value.toFixed(digits));
 
-/** As Markdown; with what the same load cost `before`, where that is known. */
+/** Renders a Markdown table, with a column for an earlier run if `before` is given. */
 export function stageTable(costs: StageCosts, before?: StageTimes): string {
   const { cpu, copies, allocations, systemCalls } = costs;
   const whole = stages.reduce((sum, stage) => sum + (cpu.sums.get(stage) ?? 0), 0);

@@ -1,4 +1,5 @@
-// System calls by stage, from what `strace -f -y` wrote: with the file or socket behind each descriptor.
+// Counts system calls by stage from the output of `strace -f -y`, which names the file or socket
+// behind each descriptor.
 
 import type { ByPlace } from "./profiles.ts";
 import type { Place } from "./rules.ts";
@@ -13,12 +14,12 @@ function placeOfCall(name: string, target: string): Place {
   if (/^(pwrite|pwritev)/.test(name)) return "write";
   if (/^(pread|preadv)/.test(name)) return "read";
   if (name.startsWith("epoll")) return "socket read";
-  // How one thread wakes another: a worker, the pool that syncs, or the collector's helpers.
+  // Thread wake-ups: of a worker, the sync thread pool, or the garbage collector's helpers.
   if (name === "futex" || target.includes("eventfd")) return "hop";
   return /^(openat|close|rename|fstat|statx|ftruncate|unlink)/.test(name) ? "log keeping" : "other";
 }
 
-/** A call that was interrupted has two lines; the second has no name with a bracket, so it is not counted. */
+/** An interrupted call spans two lines. The second doesn't match `call`, so it's counted once. */
 export function systemCallsByPlace(trace: string): ByPlace {
   const sums: ByPlace = new Map();
   for (const line of trace.split("\n")) {

@@ -1,4 +1,5 @@
-// The benchmark's application over Kafka Streams: the topologies of workloads.ts, and the words of application.ts.
+// The Kafka Streams side of the benchmark. Runs the topologies of workloads.ts and prints the same
+// progress lines as application.ts.
 
 import java.time.Duration;
 import java.util.Arrays;
@@ -94,7 +95,8 @@ public final class KafkaStreamsApplication {
     settings.put(StreamsConfig.STATE_DIR_CONFIG, arguments[3]);
     settings.put(ConsumerConfig.AUTO_OFFSET_RESET_CONFIG, "earliest");
     if (arguments[0].equals("table")) {
-      // Its last results wait for a commit, and its next start for the end of this one's session.
+      // Otherwise the last results wait for a long commit interval, and a restart waits for the old
+      // session to expire.
       settings.put(StreamsConfig.COMMIT_INTERVAL_MS_CONFIG, 1_000);
       settings.put(ConsumerConfig.SESSION_TIMEOUT_MS_CONFIG, 6_000);
       settings.put(ConsumerConfig.HEARTBEAT_INTERVAL_MS_CONFIG, 1_000);

@@ -1,5 +1,5 @@
-// The benchmark's application over gofka/streams, in a process of its own. It prints `running`, `first` and `done` when that
-// is so, and `closed` when all of it is committed; then it waits to be killed.
+// The gofka/streams side of the benchmark, run as a child process. Prints `running`, `first` and
+// `done` as it progresses, and `closed` once everything is committed. Then it waits to be killed.
 //
 //   node application.ts WORKLOAD BOOTSTRAP APPLICATION STATE-DIRECTORY RECORDS
 
@@ -30,6 +30,6 @@ if (expected > 0) await done;
 say("done");
 await app.close();
 say("closed");
-// A profile is written when the process ends by itself.
+// Node.js only writes a CPU profile on a normal exit.
 process.on("SIGTERM", () => process.exit());
 setInterval(() => {}, 60_000);

@@ -1,5 +1,6 @@
-// What a record costs in operators, serdes and stores, without a broker: one task takes records from memory and its results
-// are counted. For profiles: node --cpu-prof bench/streams/hot-path.ts --workload word-count
+// Measures the per-record cost of operators, serdes and stores without a broker. One task reads
+// records from memory, and its output is only counted. Add `--cpu-prof` to Node's options to
+// profile it.
 //
 //   node bench/streams/hot-path.ts [--workload map] [--records 2000000] [--directory DIR] [--no-cache]
 
@@ -21,7 +22,7 @@ const { values: given } = parseArgs({
   options: {
     workload: { type: "string", default: "map" },
     records: { type: "string", default: "2000000" },
-    /** Left out: state in memory. */
+    /** State directory. By default, state stays in memory. */
     directory: { type: "string" },
     "no-cache": { type: "boolean", default: false },
   },
@@ -103,7 +104,7 @@ let startedMs = performance.now();
 let cpu = process.cpuUsage();
 for (let at = 0; at < records; at += BATCH) {
   if (at === Math.floor(records / 4 / BATCH) * BATCH) {
-    // The first quarter warms the code up.
+    // The first quarter is warm-up.
     processed = 0;
     startedMs = performance.now();
     cpu = process.cpuUsage();
@@ -124,7 +125,7 @@ const inputCount = records * 0.75;
 process.stdout.write(
   `${workload}: ${Math.round(inputCount / seconds)} inputs/s, ` +
     `${Math.round(processed / seconds)} records processed/s, ` +
-    `${((user + system) / inputCount).toFixed(2)} us CPU for an input, ` +
+    `${((user + system) / inputCount).toFixed(2)} us CPU per input, ` +
     `${Math.round(process.memoryUsage.rss() / 2 ** 20)} MiB\n`,
 );
 const mebibytes = Object.entries(process.memoryUsage()).map(([name, bytes]) => {

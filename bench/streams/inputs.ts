@@ -1,8 +1,8 @@
-// Records that the benchmark of gofka/streams reads: the same every time.
+// Deterministic input records for the streams benchmark.
 
 import type { Workload } from "./workloads.ts";
 
-/** Rows of a table, and keys of windows. */
+/** Number of distinct keys in tables and windows. */
 const KEYS = 100_000;
 const WORDS_OF_LINE = 5;
 const LINES = 50_000;
@@ -14,7 +14,7 @@ export type Input = {
   readonly timestamp: number;
 };
 
-/** Few words are used often, and many seldom. */
+/** Draws from a skewed distribution: a few words are common and most are rare. */
 function wordAt(index: number): string {
   const draw = ((index * 2_654_435_761) >>> 0) / 2 ** 32;
   return `word${Math.floor(KEYS * draw ** 3)}`;
@@ -32,12 +32,12 @@ const values: Readonly<Record<Workload, (index: number) => string>> = {
   table: (index) => `value ${index} `.padEnd(1_024, "abcdefgh "),
 };
 
-/** How many records come as far as the stores for each that is read. */
+/** Returns the number of records that reach the stores per input record. */
 export function fanOut(workload: Workload): number {
   return workload === "word-count" ? WORDS_OF_LINE : 1;
 }
 
-/** So many records from the first on. One comes a millisecond, so that a window has thousands of them. */
+/** Returns a generator of input records. Timestamps are 1 ms apart, so a window holds thousands. */
 export function inputsOf(workload: Workload): (from: number, count: number) => Input[] {
   const known = Array.from({ length: LINES }, (_, index) => Buffer.from(values[workload](index)));
   const keyAt = (index: number): Uint8Array | null => {

@@ -1,4 +1,4 @@
-// One run of an application in a process of its own, and what it took.
+// Runs a streams application in a child process and measures it.
 
 import type { ChildProcess } from "node:child_process";
 import { spawn, spawnSync } from "node:child_process";
@@ -21,25 +21,28 @@ export type Run = {
   readonly bootstrap: string;
   readonly applicationId: string;
   readonly stateDirectory: string;
-  /** So many have to come as far as the stores; 0: it ends when it runs. */
+  /**
+   * Number of records that must reach the stores. If 0, the application stops as soon as it's
+   * running.
+   */
   readonly records: number;
   readonly cores: string | undefined;
 };
 
 export type Timed = {
-  /** From the start of the process until it had all its tasks, restored. */
+  /** Time from process start until all tasks are assigned and restored. */
   readonly runningMs: number;
-  /** From the first record until all was committed. */
+  /** Time from the first record until everything is committed. */
   readonly workMs: number;
   readonly cpuSeconds: number;
   readonly peakMiB: number;
-  /** Where the application says it. */
+  /** Undefined if the application doesn't report it. */
   readonly restoreMs: number | undefined;
 };
 
 type Command = readonly [command: string, ...rest: string[]];
 
-/** As users get them: one bundle, and classes that are compiled. */
+/** Builds both applications as users would run them: a bundle and compiled classes. */
 export async function compiled(
   profiles: string | undefined,
 ): Promise<Readonly<Record<SideName, Command>>> {
@@ -47,14 +50,14 @@ export async function compiled(
   await build({
     entryPoints: [join(here, "application.ts")],
     ...{ outfile, bundle: true, platform: "node", format: "esm", packages: "external" },
-    // A profile tells more with the names of functions.
+    // Keep function names when profiling.
     ...{ minify: profiles === undefined, logLevel: "error" },
   });
   const jars = classPath("kafka-streams");
   const classes = join(root, "dist", "bench-streams");
   const program = join(here, "KafkaStreamsApplication.java");
   const javac = spawnSync("javac", ["-d", classes, "-cp", jars, program], { stdio: "inherit" });
-  if (javac.status !== 0 || !existsSync(classes)) throw new Error("javac has failed");
+  if (javac.status !== 0 || !existsSync(classes)) throw new Error("javac failed");
   const profiling = profiles === undefined ? [] : ["--cpu-prof", `--cpu-prof-dir=${profiles}`];
   const quiet = "-Dorg.slf4j.simpleLogger.defaultLogLevel=error";
   return {
@@ -82,7 +85,7 @@ export async function run(
     if (word === "closed") break;
   }
   const closedMs = atMs.get("closed");
-  if (closedMs === undefined) throw new Error(`${program} has ended before it was done`);
+  if (closedMs === undefined) throw new Error(`${program} exited before it finished`);
   const { cpuSeconds, residentPeakMiB } = usageOf(child.pid!);
   child.kill("SIGTERM");
   started.delete(child);

@@ -1,11 +1,11 @@
-// What the benchmark of gofka/streams runs, as topologies: the same as in KafkaStreamsApplication.java.
+// The streams benchmark's topologies. KafkaStreamsApplication.java defines the same ones.
 
 import { StreamsBuilder, bytes, int64, text, tumbling } from "../../clients/streams/src/index.ts";
 import type { Topology } from "../../clients/streams/src/index.ts";
 
 export type Workload = "map" | "word-count" | "windowed-count" | "table";
 
-/** Called for each record that has come as far as the stores, or the output. */
+/** Called for each record that reaches the stores or the output. */
 type Count = () => void;
 
 const asText = { key: text, value: text };

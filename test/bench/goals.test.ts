@@ -6,8 +6,8 @@ import { measurement, pairsOf } from "./measurements.ts";
 
 const broker = { by: "broker" } as const;
 
-describe("goals of the benchmark", () => {
-  test("a ratio is judged by its median", () => {
+describe("benchmark goals", () => {
+  test("judges a ratio by its median", () => {
     const pairs = pairsOf([1, 1], [130, 100], [9, 1]);
     assert.equal(judge(throughputTimes(1.3), pairs, broker).met, true);
     assert.equal(judge(throughputTimes(1.31), pairs, broker).met, false);
@@ -18,7 +18,7 @@ describe("goals of the benchmark", () => {
     });
   });
 
-  test("a figure of one side is judged whatever the other has", () => {
+  test("judges an absolute goal without the other side", () => {
     const pairs = [{ left: measurement(10, { notes: { idle: 91 } }) }];
     assert.equal(judge(orLess(12), pairs, broker).met, true);
     assert.deepEqual(judge(orLess(90, "idle"), pairs, broker), {
@@ -28,7 +28,7 @@ describe("goals of the benchmark", () => {
     });
   });
 
-  test("where the client or the disk is the limit, throughput need only keep up", () => {
+  test("lowers a throughput goal when the client or the disk is the bottleneck", () => {
     const pairs = pairsOf([96, 100]);
     assert.equal(judge(throughputTimes(1.2), pairs, broker).met, false);
     const judged = judge(throughputTimes(1.2), pairs, { by: "client" });
@@ -37,14 +37,14 @@ describe("goals of the benchmark", () => {
     assert.equal(judge(throughputTimes(1.2), pairs, { by: "others" }).met, false);
   });
 
-  test("CPU time is never excused", () => {
+  test("never lowers a CPU goal", () => {
     const [pair] = pairsOf([1, 1]);
     const dear = { ...pair!.left, brokerCpuSeconds: 3 };
     const judged = judge(timesOrLess(0.9, CPU), [{ ...pair!, left: dear }], { by: "client" });
     assert.deepEqual(judged, { goal: "CPU per GiB <= 0.9 x", value: 1.5, met: false });
   });
 
-  test("a figure that is missing meets no goal", () => {
+  test("fails a goal whose figure is missing", () => {
     assert.equal(judge(orLess(1, "absent"), pairsOf([1, 1]), broker).met, false);
     assert.equal(judge(throughputTimes(0), [{ left: measurement(1) }], broker).met, false);
   });

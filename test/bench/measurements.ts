@@ -1,4 +1,4 @@
-// Measurements as a benchmark's row makes them, for the tests of what is done with them.
+// Measurement fixtures for the benchmark's tests.
 
 import type { Pair } from "../../bench/figures.ts";
 import type { LoadResult } from "../../bench/load.ts";
@@ -28,7 +28,7 @@ export function measurement(value: number, changes: Partial<Measurement> = {}): 
   return { value, load: loadOf(), brokerCpuSeconds: 2, ...changes };
 }
 
-/** Pairs whose figures are these; both sides alike in all else. */
+/** Builds pairs that differ only in their main figure. */
 export function pairsOf(...values: readonly (readonly [left: number, right: number])[]): Pair[] {
   return values.map(([left, right]) => ({ left: measurement(left), right: measurement(right) }));
 }

@@ -16,8 +16,8 @@ const row: SteadyRow = {
   measure: () => Promise.reject(new Error("not in this test")),
 };
 
-describe("pages about measurements", () => {
-  test("a section is replaced and nothing else", () => {
+describe("the performance page", () => {
+  test("replaces only the named section", () => {
     const page = "before\n<!-- rows -->\n\nold\n\n<!-- /rows -->\nafter\n";
     const replaced = withSection(page, "rows", "new");
     assert.equal(replaced, "before\n<!-- rows -->\n\nnew\n\n<!-- /rows -->\nafter\n");
@@ -25,12 +25,12 @@ describe("pages about measurements", () => {
     assert.throws(() => withSection(page, "stages", ""), /no section stages/);
   });
 
-  test("the page has the sections that tools write", () => {
+  test("has the markers for the generated sections", () => {
     const page = readFileSync(performancePage, "utf8");
     for (const name of ["rows", "stages"]) assert.ok(withSection(page, name, "x").includes("x"));
   });
 
-  test("the table tells ratios, figures, and goals that are not met", () => {
+  test("lists ratios, figures and missed goals in the table", () => {
     const table = recordedTable({
       at: "2030-01-01T00:00:00.000Z",
       labels: ["gofka", "kafka"],

@@ -31,7 +31,7 @@ function recordedWith(rows: Readonly<Record<string, RecordedRow>>): Recorded {
   };
 }
 
-/** Every element that is opened is closed, in order. */
+/** Checks that tags are balanced and that no value is NaN, undefined or infinite. */
 function isWellFormed(svg: string): boolean {
   const open: string[] = [];
   for (const [tag, closing, name, alone] of svg.matchAll(/<(\/?)([a-z]+)[^<>]*?(\/?)>/gi)) {
@@ -42,13 +42,13 @@ function isWellFormed(svg: string): boolean {
   return open.length === 0 && !/NaN|undefined|Infinity/.test(svg);
 }
 
-describe("pictures", () => {
-  test("text and attributes are escaped", () => {
+describe("benchmark charts", () => {
+  test("escapes text and attributes", () => {
     assert.equal(text(1, 2, "a<b & c"), '<text x="1" y="2">a&lt;b &amp; c</text>');
     assert.equal(element("rect", { class: '"' }), '<rect class="&quot;"/>');
   });
 
-  test("scales keep what is beyond their ends at the ends", () => {
+  test("clamps values outside a scale's domain", () => {
     const straight = linear([0, 10], [100, 200]);
     assert.deepEqual([-1, 5, 11].map(straight), [100, 150, 200]);
     const steep = logarithmic([0.1, 1_000], [0, 400]);
@@ -58,7 +58,7 @@ describe("pictures", () => {
     );
   });
 
-  test("throughput shows each row's ratio and goal", () => {
+  test("shows each row's ratio and goal in the throughput chart", () => {
     const svg = throughputPicture(
       recordedWith({
         produce: recordRow(row, pairsOf([150, 100]), 2),
@@ -72,7 +72,7 @@ describe("pictures", () => {
     assert.doesNotMatch(svg, /of one side/);
   });
 
-  test("latency shows each percentile of both sides", () => {
+  test("shows both sides' percentiles in the latency chart", () => {
     const steady: SteadyRow = { ...row, name: "p99 at a steady rate", unit: "ms", better: "less" };
     const side = (p50: number, p99: number, p999: number) =>
       measurement(p99, { notes: { p50, "p99.9": p999 } });
@@ -87,7 +87,7 @@ describe("pictures", () => {
     assert.match(svg, />a steady rate</);
   });
 
-  test("a long run shows a line for each figure, as long as the run", () => {
+  test("draws one line per figure and one point per interval in the soak chart", () => {
     const turn = { residentMiB: 150, handles: 40, cpuSeconds: 9, p50Ms: 1, p99Ms: 4, p999Ms: 9 };
     const turns = [0.5, 1, 1.5].map((minute) => ({ ...turn, minute, handles: 40 + minute }));
     const at = "2026-01-02T03:04:05.000Z";
@@ -98,13 +98,13 @@ describe("pictures", () => {
       lines.map((points) => points.length),
       [3, 3, 3, 3, 3],
     );
-    // Descriptors end at the top of their strip, where their most is.
+    // The descriptor count grows, so its line rises.
     const heights = lines[1]!.map((point) => Number(point.split(",")[1]));
     assert.ok(heights[0]! > heights[1]! && heights[1]! > heights[2]!);
-    assert.match(svg, /50 % of what a node can take/);
+    assert.match(svg, /50 % of a node's maximum throughput/);
   });
 
-  test("of a record without rows are empty, not broken", () => {
+  test("draws valid empty charts for a run without rows", () => {
     assert.ok(isWellFormed(throughputPicture(recordedWith({}))));
     assert.ok(isWellFormed(latencyPicture(recordedWith({}))));
   });

@@ -25,8 +25,8 @@ const latency: SteadyRow = { ...produce, name: "p99", unit: "ms", better: "less"
 const recorded = (left: number, right: number, row = produce) =>
   recordRow(row, pairsOf([left, right]), 2);
 
-describe("the record of a run", () => {
-  test("has spreads, verdicts and all pairs, and survives its file", (t) => {
+describe("a recorded run", () => {
+  test("keeps ranges, verdicts and pairs when written and read back", (t) => {
     const directory = mkdtempSync(join(tmpdir(), "record-"));
     t.after(() => rmSync(directory, { recursive: true }));
     const file = join(directory, "recorded.json");
@@ -53,29 +53,29 @@ describe("the record of a run", () => {
     assert.equal(read.machine.cores, machine().cores);
   });
 
-  test("of one side has no ratio", () => {
+  test("has no ratio for a row with one side", () => {
     const alone = recordRow(produce, [{ left: measurement(5) }], 2);
     assert.deepEqual(alone.figures[""], { left: { min: 5, median: 5, max: 5 } });
   });
 });
 
-describe("a run beside the recorded one", () => {
-  test("warns when a ratio has lost more than a fifth", () => {
+describe("comparison with the recorded run", () => {
+  test("warns when a ratio drops by more than 20%", () => {
     const before = { produce: recorded(150, 100) };
     assert.deepEqual(fallen({ produce: recorded(121, 100) }, before), []);
     const [fall, ...others] = fallen({ produce: recorded(119, 100) }, before);
     assert.deepEqual(others, []);
     assert.deepEqual(fall, { row: "produce", figure: "", recorded: 1.5, now: 1.19 });
-    assert.equal(fallText(fall!), "WARNING: produce: 1.19 x Kafka's, and it was 1.50");
+    assert.equal(fallText(fall!), "WARNING: produce: 1.19 x Kafka's, previously 1.50");
   });
 
-  test("knows in which rows less is better", () => {
+  test("treats an increase as a regression where lower is better", () => {
     const before = { p99: recorded(30, 100, latency) };
     assert.deepEqual(fallen({ p99: recorded(20, 100, latency) }, before), []);
     assert.equal(fallen({ p99: recorded(40, 100, latency) }, before).length, 1);
   });
 
-  test("looks at CPU time where it was promised", () => {
+  test("compares CPU time if it has a goal", () => {
     const [pair] = pairsOf([150, 100]);
     const dear = { ...pair!, left: { ...pair!.left, brokerCpuSeconds: 3 } };
     const falls = fallen(
@@ -88,7 +88,7 @@ describe("a run beside the recorded one", () => {
     );
   });
 
-  test("says nothing of rows that were not recorded", () => {
+  test("ignores rows that weren't recorded", () => {
     assert.deepEqual(fallen({ produce: recorded(1, 100) }, {}), []);
   });
 });

@@ -6,13 +6,13 @@ import { rows } from "../../bench/rows.ts";
 import { crossing } from "../../bench/rows/hop.ts";
 import { Budget } from "../../bench/table.ts";
 
-describe("rows of the benchmark", () => {
-  test("no two have one name", () => {
+describe("benchmark rows", () => {
+  test("have unique names", () => {
     const names = Object.values(rows).map(({ name }) => name);
     assert.equal(new Set(names).size, names.length);
   });
 
-  test("every one but those of the client alone has a goal, and says how it is made", () => {
+  test("describe their method, and have goals unless they measure only the client", () => {
     for (const [key, { goals = [], method = "" }] of Object.entries(rows)) {
       assert.equal(goals.length > 0, !/^(ceiling|floor)-/.test(key), key);
       assert.notEqual(method, "", key);
@@ -20,11 +20,11 @@ describe("rows of the benchmark", () => {
   });
 });
 
-describe("the time given to a table", () => {
+describe("the time budget", () => {
   const steady = { kind: "steady" } as Row;
   const heavy = { kind: "process", weight: 3 } as Row;
 
-  test("is shared by weight", () => {
+  test("is divided by weight", () => {
     const budget = new Budget(4, [steady, heavy], () => 0);
     const another = budget.take(steady);
     assert.equal(another(60_000), true);
@@ -32,7 +32,7 @@ describe("the time given to a table", () => {
     assert.equal(budget.take(heavy)(240_000), true);
   });
 
-  test("that a row has left goes to those that follow", () => {
+  test("passes a row's unused time on to later rows", () => {
     let nowMs = 0;
     const budget = new Budget(2, [steady, steady], () => nowMs);
     budget.take(steady);
@@ -42,7 +42,7 @@ describe("the time given to a table", () => {
     assert.equal(another(90_001), false);
   });
 
-  test("has no end when none was given", () => {
+  test("is unlimited when set to 0", () => {
     assert.equal(new Budget(0, [steady], () => 0).take(steady)(1e12), true);
   });
 });
@@ -54,7 +54,7 @@ describe("ProducerPerformance", () => {
   const steady =
     "1500000 steady state records sent, 500000.000000 records/sec (476.83 MB/sec), 2.10 ms avg latency, 38.00 ms max latency, 2 ms 50th, 4 ms 95th, 6 ms 99th, 8 ms 99.9th.\n";
 
-  test("is taken at its word about its steady state", () => {
+  test("parses the steady-state line", () => {
     const parsed = parsePerformance(first + steady, what, 3, 6);
     assert.equal(parsed.records, 1_500_000);
     assert.equal(parsed.seconds, 3);
@@ -63,7 +63,7 @@ describe("ProducerPerformance", () => {
     assert.deepEqual([parsed.p50Ms, parsed.p99Ms, parsed.p999Ms], [2, 6, 8]);
   });
 
-  test("that has said nothing of it has failed", () => {
+  test("throws if the output has no steady-state line", () => {
     assert.throws(() => parsePerformance("Exception: no broker", what, 0, 1), /no broker/);
   });
 });
@@ -77,15 +77,15 @@ describe("a hop between workers", () => {
     p99Ms: 2,
   });
 
-  test("is where two threads are at work", () => {
+  test("is attributed to the partition that keeps two threads busy", () => {
     const near = way(1, 0.9, 0.05);
     const far = way(1.2, 0.55, 0.4);
     assert.deepEqual(crossing([near, far]), { none: near, all: far });
     assert.deepEqual(crossing([far, near]), { none: near, all: far });
   });
 
-  test("is not guessed", () => {
-    assert.throws(() => crossing([way(1, 0.5, 0.45), way(1, 0.5, 0.44)]), /cannot be told/);
+  test("throws when the result is ambiguous", () => {
+    assert.throws(() => crossing([way(1, 0.5, 0.45), way(1, 0.5, 0.44)]), /can't determine/);
     assert.throws(() => crossing([way(1, 1)]), /two partitions/);
   });
 });

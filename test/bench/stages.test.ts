@@ -21,7 +21,9 @@ import { systemCallsByPlace } from "../../bench/stages/system-calls.ts";
 const frame = (functionName: string, url = "") => ({ functionName, url });
 const root = "file:///gofka/src";
 
-/** The root calls the disk, which calls Node, which calls the kernel; and there is an idle sample. */
+/**
+ * A disk write that goes through Node.js to the kernel, plus an idle sample and a profiler sample.
+ */
 const profile: CpuProfile = {
   nodes: [
     { id: 1, callFrame: frame("(root)"), children: [2, 5, 6] },
@@ -35,8 +37,8 @@ const profile: CpuProfile = {
   timeDeltas: [1, 20, 300, 300, 5_000, 70_000],
 };
 
-describe("stages of a node", () => {
-  test("code belongs to its stage, and what has none to its caller's", () => {
+describe("cost by stage", () => {
+  test("charges a frame to its own stage, or else to its caller's", () => {
     assert.deepEqual(
       byPlace(spentCpu(profile)),
       new Map([
@@ -48,7 +50,7 @@ describe("stages of a node", () => {
     );
   });
 
-  test("writing to a file and to a socket are told apart", () => {
+  test("distinguishes file writes from socket writes", () => {
     const caller = (functionName: string, url: string) => ({
       frame: frame(functionName, url),
       self: 0,
@@ -59,12 +61,12 @@ describe("stages of a node", () => {
     assert.deepEqual([...byPlace(caller("handleWriteReq", stream))], [["socket write", 7]]);
   });
 
-  test("compiled codecs are decoding or encoding by their message", () => {
+  test("treats request codecs as decoding and response codecs as encoding", () => {
     assert.equal(placeOf(frame("readTopics", "gofka/ProduceRequest.v9.number")), "decode");
     assert.equal(placeOf(frame("writeTopics", "gofka/FetchResponse.v17.number")), "encode");
   });
 
-  test("allocations are a tree of their own shape", () => {
+  test("sums allocations from a heap profile", () => {
     const leaf = {
       callFrame: frame("take", `${root}/base/buffer-pool.ts`),
       selfSize: 64,
@@ -74,7 +76,7 @@ describe("stages of a node", () => {
     assert.deepEqual([...byPlace(spentHeap(head))], [["frame", 64]]);
   });
 
-  test("a copy belongs to the nearest frame that has a stage", () => {
+  test("charges a copy to the innermost frame that has a stage", () => {
     assert.deepEqual(frameOf(`Worker.take (${root}/runtime/worker.ts:173:17)`), {
       functionName: "take",
       url: `${root}/runtime/worker.ts`,
@@ -88,7 +90,7 @@ describe("stages of a node", () => {
     assert.deepEqual([...copiesByPlace({ [stack]: { calls: 2, bytes: 500 } })], [["frame", 500]]);
   });
 
-  test("system calls are told apart by what is behind the descriptor", () => {
+  test("classifies system calls by their descriptor's target", () => {
     const trace = [
       '17 read(23<socket:[99]>, ""..., 65536) = 65536',
       '17 read(9<anon_inode:[eventfd]>, ""..., 8) = 8',
@@ -110,7 +112,7 @@ describe("stages of a node", () => {
     );
   });
 
-  test("batches are counted from their headers, a torn one not past its own", (t) => {
+  test("counts batches from their headers and ignores a torn tail", (t) => {
     const directory = mkdtempSync(join(tmpdir(), "batches-"));
     t.after(() => rmSync(directory, { recursive: true }));
     const batch = (bytes: number): Buffer => {
@@ -127,7 +129,7 @@ describe("stages of a node", () => {
     assert.deepEqual(batchesOfTopic(directory, "t"), { count: 3, bytes: 61 + 70 + 100 + 3 * 12 });
   });
 
-  test("the table is per batch and per byte, and leaves out stages that cost nothing", () => {
+  test("shows costs per batch and per byte, and omits stages with no cost", () => {
     const of = { count: 10, bytes: 10_240 };
     const costs: StageCosts = {
       cpu: {
@@ -161,7 +163,7 @@ describe("stages of a node", () => {
 });
 
 describe("a flame graph", () => {
-  test("shows shares without what was idle, and names stages", () => {
+  test("shows each frame's share and stage, excluding idle time", () => {
     const svg = flamePicture(spentCpu(profile), "a <title>");
     assert.match(svg, /a &lt;title&gt;/);
     assert.match(svg, /writeSync node:fs: 99\.8 % \(write\)/);
@@ -169,7 +171,7 @@ describe("a flame graph", () => {
     assert.doesNotMatch(svg, /idle\)|inspector|NaN/);
   });
 
-  test("of nothing is a sheet without flames", () => {
+  test("renders an empty profile without NaN", () => {
     assert.doesNotMatch(flamePicture({ frame: frame("(root)"), self: 0, children: [] }, ""), /NaN/);
   });
 });

@@ -1,4 +1,4 @@
-// The dashboards, by what somebody wants to know.
+// All Grafana dashboards.
 
 import { overview, quorum } from "./dashboards/cluster.ts";
 import { group, topic } from "./dashboards/data.ts";

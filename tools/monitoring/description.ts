@@ -1,9 +1,9 @@
-// How dashboards and alerts are described. Queries are PromQL; in those of panels `{}` stands for the cluster that is
-// looked at, and `[]` for a span that fits the picture.
+// Types that describe dashboards and alerts. Queries are PromQL. In panel queries, `{}` expands to
+// the selected cluster and `[]` to Grafana's rate interval.
 
 export type Query = {
   readonly expr: string;
-  /** What a line is called: `{{topic}}` is the value of that label. */
+  /** Series name. `{{topic}}` expands to that label's value. */
   readonly legend?: string;
 };
 
@@ -11,18 +11,21 @@ export type Unit = "short" | "bytes" | "Bps" | "s" | "ms" | "percentunit" | "ops
 
 export type Panel = {
   readonly title: string;
-  /** What somebody who looks at it for the first time should know. */
+  /** Description for a first-time viewer. */
   readonly help: string;
   readonly unit: Unit;
   readonly queries: readonly Query[];
-  /** A number instead of lines; `bad`: from there on it is red. */
+  /** Shows a single number instead of a graph. It turns red at `bad` and above. */
   readonly stat?: { readonly bad?: number };
 };
 
 export type Dashboard = {
   readonly uid: string;
   readonly title: string;
-  /** Besides the data source and the cluster: chosen from the values of a label. */
+  /**
+   * Variables besides the data source and the cluster. Their choices are label values of the metric
+   * `from`.
+   */
   readonly variables: readonly { readonly name: string; readonly from: string }[];
   readonly rows: readonly { readonly title: string; readonly panels: readonly Panel[] }[];
 };
@@ -30,10 +33,10 @@ export type Dashboard = {
 export type Alert = {
   readonly name: string;
   readonly severity: "critical" | "warning";
-  /** How long it has to hold. */
+  /** Time that the condition must hold before the alert fires. */
   readonly for: string;
   readonly expr: string;
-  /** With values of labels as `{{ $labels.topic }}`. */
+  /** May include label values, such as `{{ $labels.topic }}`. */
   readonly summary: string;
   readonly whatToDo: string;
 };

@@ -1,11 +1,11 @@
-// The files of deploy/ that follow from the descriptions: Grafana's dashboards, and Prometheus' rules, once for
-// itself and once for the Helm chart.
+// Generates the monitoring files in deploy/: Grafana dashboards, and Prometheus rules both
+// standalone and for the Helm chart.
 
 import { alerts } from "./alerts.ts";
 import { dashboards } from "./dashboards.ts";
 import type { Alert, Dashboard, Panel } from "./description.ts";
 
-/** As Grafana replaces `$job` and `$__rate_interval`. */
+/** Expands `{}` and `[]` to Grafana's `$job` and `$__rate_interval` variables. */
 export function panelQuery(expr: string): string {
   return expr
     .replaceAll(/\{(?=[^{}]*\})/g, '{job=~"$job",')
@@ -107,7 +107,7 @@ function dashboardOf({ uid, title, variables, rows }: Dashboard): object {
   };
 }
 
-/** JSON's texts are YAML's, too. */
+/** JSON strings are valid YAML. */
 function ruleOf(alert: Alert): string {
   const text = (value: string): string => JSON.stringify(value);
   return [
@@ -122,11 +122,11 @@ function ruleOf(alert: Alert): string {
 }
 
 function rules(): string {
-  const head = "# Made from tools/monitoring/alerts.ts.\ngroups:\n  - name: gofka\n    rules:";
+  const head = "# Generated from tools/monitoring/alerts.ts.\ngroups:\n  - name: gofka\n    rules:";
   return `${head}\n${alerts.map(ruleOf).join("\n")}\n`;
 }
 
-/** By path, from the root of the repository. */
+/** Returns the files' contents, keyed by path from the repository root. */
 export function monitoringFiles(): ReadonlyMap<string, string> {
   return new Map([
     ["deploy/monitoring/rules.yaml", rules()],

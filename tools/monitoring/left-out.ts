@@ -1,5 +1,5 @@
-// Names that Kafka tells and Gofka does not, and why. With those under src/metrics/names/ they are all that Kafka 4.3.1
-// has.
+// Kafka metrics that Gofka doesn't export, with the reasons. Together with src/metrics/names/, this
+// covers every metric in Kafka 4.3.1.
 
 export type LeftOut = { readonly why: string; readonly names: readonly string[] };
 
@@ -26,7 +26,7 @@ const counted = (name: string): readonly string[] => [name, `${name}_count_total
 
 export const leftOut: readonly LeftOut[] = [
   {
-    why: "There are no share groups.",
+    why: "Gofka doesn't support share groups.",
     names: [
       ...under(
         topics,
@@ -46,14 +46,14 @@ export const leftOut: readonly LeftOut[] = [
     ],
   },
   {
-    why: "Java's selectors are not there. How busy threads are is in `kafka_network_processor_idle_percent` and `gofka_worker_active_seconds_total`.",
+    why: "Gofka has no Java selectors. For thread utilization, use `kafka_network_processor_idle_percent` and `gofka_worker_active_seconds_total`.",
     names: [
       ...under(sockets, ...selector, ...selectorTimes),
       ...under(channel, ...selector, ...selectorTimes),
     ],
   },
   {
-    why: "A login on a connection that has one is counted with the others.",
+    why: "Reauthentications are counted with other authentications.",
     names: [
       ...under(
         sockets,
@@ -65,7 +65,7 @@ export const leftOut: readonly LeftOut[] = [
     ],
   },
   {
-    why: "Nodes prove themselves by certificates while a stream is opened; what fails is in the log.",
+    why: "Nodes authenticate with certificates when a stream opens. Failures are logged.",
     names: under(
       channel,
       ...logins,
@@ -79,7 +79,7 @@ export const leftOut: readonly LeftOut[] = [
     ),
   },
   {
-    why: "Distributions are kept, of which no exact maximum can be told.",
+    why: "Gofka keeps histograms, which have no exact maximum.",
     names: [
       `${sockets}_request_size_max`,
       `${channel}_request_size_max_total`,
@@ -88,7 +88,7 @@ export const leftOut: readonly LeftOut[] = [
     ],
   },
   {
-    why: "Batches are never converted, and need no memory for it.",
+    why: "Gofka never converts batches.",
     names: [
       ...under(topics, "fetchmessageconversions_total", "producemessageconversions_total"),
       ...counted(`${requests}_messageconversionstimems`),
@@ -96,7 +96,7 @@ export const leftOut: readonly LeftOut[] = [
     ],
   },
   {
-    why: "A response leaves as soon as it is written; `gofka_response_unsent_bytes` has what clients do not take.",
+    why: "Responses aren't queued. `gofka_response_unsent_bytes` shows the bytes that clients haven't read yet.",
     names: [
       ...counted(`${requests}_responsequeuetimems`),
       ...counted(`${requests}_responsesendtimems`),
@@ -104,7 +104,7 @@ export const leftOut: readonly LeftOut[] = [
     ],
   },
   {
-    why: "What a worker has to do waits in the mailboxes of its actors: `gofka_mailbox_messages`, `gofka_event_loop_delay_seconds`.",
+    why: "Pending work waits in actor mailboxes instead. Use `gofka_mailbox_messages` and `gofka_event_loop_delay_seconds`.",
     names: [
       ...counted("kafka_controller_controllereventmanager_eventqueueprocessingtimems"),
       ...counted("kafka_controller_controllereventmanager_eventqueuetimems"),
@@ -119,21 +119,21 @@ export const leftOut: readonly LeftOut[] = [
     ],
   },
   {
-    why: "The metadata log gets records when something changes, so that the age of the last one says nothing.",
+    why: "The metadata log only grows when something changes, so the last record's age is meaningless.",
     names: [
       ...under(controller, "lastappliedrecordlagms", "lastappliedrecordtimestamp"),
       ...under(metadata, "last_applied_record_lag_ms", "last_applied_record_timestamp"),
     ],
   },
   {
-    why: "A node that cannot apply the metadata ends, and says why.",
+    why: "A node that can't apply metadata logs the reason and exits.",
     names: [
       `${controller}_metadataerrorcount`,
       ...under(metadata, "metadata_apply_error_count", "metadata_load_error_count"),
     ],
   },
   {
-    why: "`gofka cluster` tells who votes.",
+    why: "Use `gofka cluster quorum` to list the voters.",
     names: [
       `${controller}_ignoredstaticvoters`,
       `${metadata}_ignored_static_voters`,
@@ -141,7 +141,7 @@ export const leftOut: readonly LeftOut[] = [
     ],
   },
   {
-    why: "There are no such threads: leaders push records to followers. `gofka_follower_lag_records` has how far these are behind.",
+    why: "Gofka has no fetcher threads: leaders push records to followers. For follower lag, use `gofka_follower_lag_records`.",
     names: ["replicafetchermanager", "replicaalterlogdirsmanager"].flatMap((manager) =>
       under(
         `kafka_server_${manager}`,
@@ -153,7 +153,7 @@ export const leftOut: readonly LeftOut[] = [
     ),
   },
   {
-    why: "Data directories cannot be cordoned, and replicas are not moved between them.",
+    why: "Gofka doesn't support cordoning data directories or moving replicas between them.",
     names: [
       "kafka_log_logmanager_cordonedlogdirectorycount",
       "kafka_log_logmanager_logdirectorycordoned",
@@ -161,7 +161,7 @@ export const leftOut: readonly LeftOut[] = [
     ],
   },
   {
-    why: "Logs are compacted without threads of their own, within a bound in memory and speed.",
+    why: "Compaction has no dedicated threads, and its memory and speed are bounded.",
     names: [
       ...under(
         "kafka_log_logcleaner",
@@ -173,7 +173,7 @@ export const leftOut: readonly LeftOut[] = [
     ],
   },
   {
-    why: "Not told apart from others: refused records by their error in `kafka_network_requestmetrics_errors_total`, copies for a reassignment with the rest of replication.",
+    why: "Not counted separately. Rejected records appear by error code in `kafka_network_requestmetrics_errors_total`, and reassignment traffic is part of replication traffic.",
     names: under(
       topics,
       "invalidmagicnumberrecords_total",
@@ -184,7 +184,7 @@ export const leftOut: readonly LeftOut[] = [
     ),
   },
   {
-    why: "It counts Kafka's own metrics.",
+    why: "These count Kafka's own metrics.",
     names: [
       "kafka_server_kafkaserver_yammer_metrics_count",
       "kafka_server_controllerserver_yammer_metrics_count",

@@ -1,4 +1,4 @@
-// Short forms for what most panels are.
+// Shorthands for common panel types.
 
 import type { Panel, Query } from "./description.ts";
 

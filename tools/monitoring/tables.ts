@@ -1,4 +1,4 @@
-// The tables of docs/METRICS.md.
+// Generates the tables in docs/METRICS.md.
 
 import { metrics } from "../../src/metrics/index.ts";
 import { alerts } from "./alerts.ts";
@@ -19,7 +19,7 @@ function metricTable(isIn: (name: string) => boolean): string {
       type,
       when === undefined ? help : `${help} Only ${when}.`,
     ]);
-  return table(["metric", "type", "what it tells"], rows);
+  return table(["metric", "type", "description"], rows);
 }
 
 const isKafka = (name: string): boolean => name.startsWith("kafka_");
@@ -29,7 +29,7 @@ export const metricsPage = {
   kafka: () => metricTable(isKafka),
   "left-out": () =>
     table(
-      ["why", "metrics"],
+      ["reason", "metrics"],
       leftOut.map(({ why, names }) => [why, names.map((name) => `\`${name}\``).join(", ")]),
     ),
   alerts: () =>

@@ -1,8 +1,11 @@
-// The changelog's part of a release: what was unreleased gets the version and its day.
+// Updates the changelog for a release: the "Unreleased" section gets a version and a date.
 
 const OPEN = "## Unreleased\n";
 
-/** The changelog with its open section closed, and an empty one before it; undefined: nothing stands in it. */
+/**
+ * Returns the updated changelog with a new, empty "Unreleased" section, or undefined if there is
+ * nothing to release.
+ */
 export function closeSection(text: string, version: string, day: string): string | undefined {
   const at = text.indexOf(OPEN);
   if (at < 0) return undefined;

@@ -1,5 +1,5 @@
-// Versions of builds between releases. npm and pip take two files with one version for the same package, so each
-// commit gets its own.
+// Version numbers for builds between releases. npm and pip treat files with the same version as the
+// same package, so each commit gets its own.
 
 import { execFileSync } from "node:child_process";
 import { cpSync, existsSync, readFileSync, symlinkSync, writeFileSync } from "node:fs";
@@ -32,7 +32,7 @@ export function copyWithVersion(root: string, copy: string, version: string): vo
   }
   symlinkSync(join(root, "node_modules"), join(copy, "node_modules"), "junction");
   setVersion(copy, currentVersion(root), version);
-  // npm warns of this script when it installs a file. It's needed for installs from a clone only.
+  // npm warns about this script when it installs a tarball. Only installs from a clone need it.
   const manifest = join(copy, "package.json");
   writeFileSync(manifest, readFileSync(manifest, "utf8").replace(/^ *"prepare":.*\n/m, ""));
   // pip needs PEP 440. `__version__` stays as it is: brokers reject a client version that has a plus sign.

@@ -1,4 +1,4 @@
-// Builds what is published: the npm package, and wheel and sdist of the Python client.
+// Builds the published packages: the npm tarballs, and the Python client's wheel and sdist.
 
 import { globSync, mkdirSync, rmSync } from "node:fs";
 import { join } from "node:path";
@@ -12,10 +12,12 @@ export type Packages = {
   readonly sdist: string;
 };
 
-/** A Python of its own in `folder`, with these packages. Returns its command. */
+/**
+ * Creates a virtual environment in `folder` with these packages. Returns the path of its Python.
+ */
 export function makePython(folder: string, packages: readonly string[]): string {
   const python = findPython();
-  if (python === undefined) throw new Error("there is no Python of at least 3.9 on the PATH");
+  if (python === undefined) throw new Error("Python 3.9 or later not found on the PATH");
   run(python, ["-m", "venv", folder], { cwd: "." });
   const own = join(folder, process.platform === "win32" ? "Scripts/python.exe" : "bin/python");
   const quiet = ["--quiet", "--no-input", "--disable-pip-version-check"];
@@ -23,7 +25,7 @@ export function makePython(folder: string, packages: readonly string[]): string 
   return own;
 }
 
-/** The packages that lie in a folder, by their absolute paths. */
+/** Returns the absolute paths of the packages in a folder. */
 export function packagesIn(folder: string): Packages {
   const one = (pattern: string): string => {
     const found = globSync(pattern, { cwd: folder });

@@ -1,10 +1,12 @@
-// Where the version of a release stands in the repository, and how it gets a new one. A test holds all of them against
-// package.json.
+// Lists and updates the places in the repository that contain the release version. A test checks
+// them all against package.json.
 
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 
-/** What stands around the version, and how often that is there. */
+/**
+ * `around` returns the version with its surrounding text, which occurs `times` times in the file.
+ */
 export type Place = {
   readonly file: string;
   readonly around: (version: string) => string;
@@ -15,7 +17,7 @@ const inJson = (version: string): string => `"version": "${version}"`;
 
 export const places: readonly Place[] = [
   { file: "package.json", around: inJson, times: 1 },
-  // Of the package itself, once as the lock's and once as its first entry's.
+  // The lock file has the package's version twice: at the top level and in the root entry.
   { file: "package-lock.json", around: (v) => `"name": "gofka",\n  ${inJson(v)}`, times: 1 },
   {
     file: "package-lock.json",
@@ -37,10 +39,10 @@ export const places: readonly Place[] = [
   },
 ];
 
-/** Why a version can't be the next one; undefined: it can. */
+/** Returns the reason why `next` can't follow `current`, or undefined if it can. */
 export function versionProblem(next: string, current: string): string | undefined {
   const parts = numbers(next);
-  if (parts === undefined) return `"${next}" is no version: it has three numbers, as in 1.2.3`;
+  if (parts === undefined) return `"${next}" is not a valid version; use three numbers, as in 1.2.3`;
   const before = numbers(current)!;
   const at = parts.findIndex((part, index) => part !== before[index]);
   if (at < 0 || parts[at]! < before[at]!) return `${next} does not come after ${current}`;
@@ -57,7 +59,7 @@ export function currentVersion(root: string): string {
     .version;
 }
 
-/** Which places do not have this version as often as they should. */
+/** Returns the places that don't contain this version the expected number of times. */
 export function placesWithout(root: string, version: string): readonly Place[] {
   return places.filter(({ file, around, times }) => {
     const text = readFileSync(join(root, file), "utf8");

@@ -1,10 +1,10 @@
-// Runs one command of a release, shown as it is typed. What it prints is shown when it fails.
+// Echoes and runs a release command. If it fails, the error includes its output.
 
 import { spawnSync } from "node:child_process";
 
 const OUTPUT_BYTES_MAX = 64 * 1024 * 1024;
 
-/** What it printed to stdout. */
+/** Returns the command's stdout. */
 export function run(
   command: string,
   words: readonly string[],

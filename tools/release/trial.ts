@@ -1,5 +1,5 @@
-// Tries each package as a user gets it, in an empty folder: the node of the npm package starts there, and the Python
-// client, installed from its wheel and from its sdist, writes to it and reads back.
+// Smoke-tests the packages by installing each in an empty folder. Starts a node from the npm
+// package, then produces and consumes with the Python client, from both its wheel and its sdist.
 
 import { spawn } from "node:child_process";
 import { once } from "node:events";
@@ -30,9 +30,9 @@ export async function tryPackages(packages: Packages, version: string, scratch: 
   mkdirSync(project);
   run("npm", ["install", "--no-audit", "--no-fund", packages.npm], { cwd: project });
   const bytes = sizeOf(join(project, "node_modules"));
-  if (bytes > INSTALLED_BYTES_MAX) throw new Error(`installed it has ${mebibytes(bytes)}`);
+  if (bytes > INSTALLED_BYTES_MAX) throw new Error(`the installed size is ${mebibytes(bytes)}`);
   const told = run("npx", ["gofka", "--version"], { cwd: project }).trim();
-  if (told !== `gofka ${version}`) throw new Error(`the package says that it is ${told}`);
+  if (told !== `gofka ${version}`) throw new Error(`the package reports the wrong version: ${told}`);
   loadEntries(project, "gofka");
   const clientProject = join(scratch, "client-project");
   mkdirSync(clientProject);
@@ -60,10 +60,12 @@ export async function tryPackages(packages: Packages, version: string, scratch: 
     node.kill();
     await over;
   }
-  return `installed it has ${mebibytes(bytes)}`;
+  return `the installed size is ${mebibytes(bytes)}`;
 }
 
-/** As modules and as CommonJS: one that lacks a dependency fails here, and not at its users'. */
+/**
+ * Loads every export with `import` and `require`, to catch missing dependencies before users do.
+ */
 function loadEntries(project: string, packageName: string): void {
   const manifest = readFileSync(join(project, "node_modules", packageName, "package.json"), "utf8");
   const { exports } = JSON.parse(manifest) as {
@@ -75,7 +77,7 @@ function loadEntries(project: string, packageName: string): void {
   run("node", ["--eval", program], { cwd: project });
 }
 
-/** From the line that says that the node is ready. */
+/** Reads the node's address from its "ready at" line. */
 async function addressOf(stdout: NodeJS.ReadableStream): Promise<string> {
   const lines = createInterface({ input: stdout });
   const signal = AbortSignal.timeout(START_WITHIN_MS);

@@ -1,6 +1,6 @@
-// WebAssembly text to bytes: as much of the text format as this repository's own sources use (folded
-// expressions, named parameters, locals and labels, one memory), so that no assembler need be installed
-// to read how a few hundred bytes in protocol/src/codec came to be.
+// A minimal WebAssembly assembler, so that rebuilding protocol/src/codec/wasm-bytes.ts needs no
+// other tool. Supports only what our sources use: folded expressions, named parameters, locals and
+// labels, and one memory.
 //
 // Format: WebAssembly 2.0, sections 5 (binary) and 6 (text).
 
@@ -11,7 +11,7 @@ function parse(text: string): Node {
   let at = 0;
   const node = (): Node => {
     const word = words[at++];
-    if (word === undefined) throw new Error("the text ends within an expression");
+    if (word === undefined) throw new Error("unexpected end of input inside an expression");
     if (word !== "(") return word;
     const list: Node[] = [];
     while (words[at] !== ")") list.push(node());
@@ -21,7 +21,7 @@ function parse(text: string): Node {
   return node();
 }
 
-/** Opcodes without an operand; what they take stands before them. */
+/** Opcodes without immediates. Their operands are emitted first. */
 const plain: Readonly<Record<string, number>> = {
   return: 0x0f,
   "i32.eqz": 0x45,
@@ -38,7 +38,7 @@ const plain: Readonly<Record<string, number>> = {
   "i32.shr_u": 0x76,
   "i32.rotl": 0x77,
 };
-/** Opcodes of loads and stores. No alignment is promised. */
+/** Load and store opcodes. Accesses are encoded as unaligned. */
 const memory: Readonly<Record<string, readonly number[]>> = {
   "i32.load": [0x28],
   "i64.load": [0x29],
@@ -76,7 +76,7 @@ const nameOf = (node: Node | undefined): number[] =>
   sized([...Buffer.from(wordOf(node).slice(1, -1))]);
 
 function wordOf(node: Node | undefined): string {
-  if (typeof node !== "string") throw new Error(`a word is wanted, not ${JSON.stringify(node)}`);
+  if (typeof node !== "string") throw new Error(`expected a word, got ${JSON.stringify(node)}`);
   return node;
 }
 
@@ -85,13 +85,13 @@ const isList = (node: Node | undefined, head: string): node is readonly Node[] =
 
 function indexOf(names: readonly string[], node: Node | undefined): number {
   const index = names.lastIndexOf(wordOf(node));
-  if (index < 0) throw new Error(`nothing is called ${wordOf(node)}`);
+  if (index < 0) throw new Error(`unknown name ${wordOf(node)}`);
   return index;
 }
 
-/** `labels`: of the blocks around it, the innermost last. */
+/** Compiles an expression. `labels` names the enclosing blocks, innermost last. */
 function code(node: Node, names: readonly string[], labels: readonly string[]): number[] {
-  if (typeof node === "string") throw new Error(`${node} stands alone`);
+  if (typeof node === "string") throw new Error(`expected an expression, got ${node}`);
   const [head, ...rest] = node;
   const op = wordOf(head);
   const all = (nodes: readonly Node[], within = labels) =>
@@ -113,7 +113,7 @@ function code(node: Node, names: readonly string[], labels: readonly string[]): 
   }
   if (op === "v128.xor") return [...all(rest), 0xfd, 81];
   if (op === "i32.const") return [I32_CONST, ...signed(Number(rest[0]) | 0)];
-  if (op !== "if") throw new Error(`${op} is not known here`);
+  if (op !== "if") throw new Error(`unsupported instruction ${op}`);
   const [condition, then, otherwise] = rest;
   const inner = [...labels, ""];
   const branch = (from: Node | undefined) => all((from as readonly Node[]).slice(1), inner);
@@ -139,7 +139,7 @@ function compileFunction(node: readonly Node[], index: number): Function {
   };
 }
 
-/** A module with one exported memory and exported functions of i32s that give one. */
+/** Assembles a module with one exported memory and exported functions that take and return i32. */
 export function assemble(text: string): Uint8Array {
   const module = parse(text) as readonly Node[];
   const store = module.find((node) => isList(node, "memory"))!;

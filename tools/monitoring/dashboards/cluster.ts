@@ -1,4 +1,4 @@
-// Of the cluster as a whole: whether anything is wrong, and how its nodes agree.
+// Cluster-wide dashboards: overall health, the metadata quorum, and replication.
 
 import type { Dashboard } from "../description.ts";
 import { lines, query, stat } from "../panels.ts";
@@ -9,47 +9,47 @@ export const overview: Dashboard = {
   variables: [],
   rows: [
     {
-      title: "Is anything wrong?",
+      title: "Health",
       panels: [
-        stat("Brokers", "Those that clients are sent to.", "max(kafka_brokers{})"),
+        stat("Brokers", "Brokers advertised to clients.", "max(kafka_brokers{})"),
         stat(
           "Active controllers",
-          "One decides about topics and leaders. With none nothing can be changed.",
+          "Should be 1. Without a controller, topics and leaders can't change.",
           "sum(kafka_controller_kafkacontroller_activecontrollercount{})",
         ),
         stat(
           "Partitions offline",
-          "Nobody leads them: they can be neither read nor written.",
+          "Partitions without a leader. They can't be read or written.",
           "max(kafka_controller_kafkacontroller_offlinepartitionscount{})",
           1,
         ),
         stat(
-          "Too few replicas",
-          "Partitions with fewer replicas in sync than min.insync.replicas wants: acks=all is refused.",
+          "Under min ISR",
+          "Partitions with fewer in-sync replicas than min.insync.replicas. They reject writes with acks=all.",
           "sum(kafka_server_replicamanager_underminisrpartitioncount{})",
           1,
         ),
         stat(
-          "Replicas missing",
-          "Partitions with a replica that is not in sync: one failure more may be one too many.",
+          "Under-replicated",
+          "Partitions with an out-of-sync replica. Another failure may make them unavailable.",
           "sum(kafka_server_replicamanager_underreplicatedpartitions{})",
           1,
         ),
         stat(
           "Unclean elections",
-          "Leaders that may lack acknowledged records, since the nodes began.",
+          "Elections since startup in which the new leader may have lacked acknowledged records.",
           "max(kafka_controller_controllerstats_uncleanleaderelections_total{})",
           1,
         ),
       ],
     },
     {
-      title: "What is it doing?",
+      title: "Activity",
       panels: [
         lines(
           "Records in",
           "ops",
-          "Records a second that clients write.",
+          "Records produced per second.",
           query(
             'sum by (instance) (rate(kafka_server_brokertopicmetrics_messagesin_total{topic=""}[]))',
           ),
@@ -57,21 +57,21 @@ export const overview: Dashboard = {
         lines(
           "Bytes in and out",
           "Bps",
-          "Records as clients write and read them, without replication.",
+          "Bytes produced and consumed by clients, excluding replication.",
           query('sum(rate(kafka_server_brokertopicmetrics_bytesin_total{topic=""}[]))', "in"),
           query('sum(rate(kafka_server_brokertopicmetrics_bytesout_total{topic=""}[]))', "out"),
         ),
         lines(
           "Produce latency",
           "s",
-          "From a request to its answer, for one request in a hundred and in the median.",
+          "Time from request to response: 99th percentile and median.",
           query(
             'histogram_quantile(0.99, sum by (le) (rate(gofka_request_duration_seconds_bucket{request="Produce"}[])))',
-            "99 %",
+            "p99",
           ),
           query(
             'histogram_quantile(0.5, sum by (le) (rate(gofka_request_duration_seconds_bucket{request="Produce"}[])))',
-            "50 %",
+            "p50",
           ),
         ),
         lines(
@@ -86,7 +86,7 @@ export const overview: Dashboard = {
         lines(
           "Disks",
           "percentunit",
-          "How full the disks are that data directories lie on.",
+          "Space used on the disks that hold the data directories.",
           query(
             "1 - gofka_disk_free_bytes{} / gofka_disk_size_bytes{}",
             "{{instance}} {{directory}}",
@@ -95,7 +95,7 @@ export const overview: Dashboard = {
         lines(
           "Busiest thread",
           "percentunit",
-          "Near 1 a node can do no more: it needs more workers, or the cluster more nodes.",
+          "Near 100%, the node is saturated. Add workers or nodes.",
           query("max by (instance) (rate(gofka_worker_active_seconds_total{}[]))"),
         ),
       ],
@@ -114,33 +114,33 @@ export const quorum: Dashboard = {
         lines(
           "Leader",
           "none",
-          "The node that leads, as each node knows it. They should agree.",
+          "The quorum leader according to each node. All nodes should agree.",
           query("kafka_server_raftmetrics_current_leader{}"),
         ),
         lines(
           "Term",
           "none",
-          "Goes up with every election.",
+          "Increases with every election.",
           query("kafka_server_raftmetrics_current_epoch{}"),
         ),
         lines(
-          "Log behind the leader's",
+          "Metadata lag",
           "none",
-          "Records of the metadata log that a node lacks.",
+          "Metadata records that each node is behind the leader.",
           query(
             "scalar(max(kafka_server_raftmetrics_log_end_offset{})) - kafka_server_raftmetrics_log_end_offset{}",
           ),
         ),
         lines(
-          "Until committed",
+          "Commit latency",
           "ms",
-          "How long a change of the metadata takes until a majority has it, on average.",
+          "Average time for a metadata change to reach a majority of voters.",
           query("max(kafka_server_raftmetrics_commit_latency_avg{})", "commit"),
         ),
         lines(
           "Changes",
           "ops",
-          "Records a second that leaders have written to the metadata log.",
+          "Records appended to the metadata log per second.",
           query("sum(kafka_server_raftmetrics_append_records_rate{})", "records"),
         ),
       ],
@@ -149,15 +149,15 @@ export const quorum: Dashboard = {
       title: "Replication",
       panels: [
         lines(
-          "Records that followers lack",
+          "Follower lag",
           "short",
-          "Of the partition that is furthest behind, by its leader.",
+          "Lag in records of the partition that is furthest behind, per leader node.",
           query("gofka_follower_lag_records{}"),
         ),
         lines(
-          "Between nodes",
+          "Traffic between nodes",
           "Bps",
-          "Bytes that a node gets from others: records, and what the quorum says.",
+          "Bytes received from other nodes, for replication and the quorum.",
           query(
             'sum by (instance, lane) (rate(gofka_peer_bytes_total{direction="in"}[]))',
             "{{instance}} {{lane}}",
@@ -166,9 +166,9 @@ export const quorum: Dashboard = {
         lines(
           "In-sync sets",
           "ops",
-          "How often replicas fall out of sync, and come back.",
-          query("sum(rate(kafka_server_replicamanager_isrshrinks_total{}[]))", "out"),
-          query("sum(rate(kafka_server_replicamanager_isrexpands_total{}[]))", "back"),
+          "Rate at which replicas leave and rejoin the ISR.",
+          query("sum(rate(kafka_server_replicamanager_isrshrinks_total{}[]))", "shrinks"),
+          query("sum(rate(kafka_server_replicamanager_isrexpands_total{}[]))", "expands"),
         ),
       ],
     },

@@ -1,4 +1,4 @@
-// Of topics, and of the groups that read them.
+// Dashboards for topics and consumer groups.
 
 import type { Dashboard } from "../description.ts";
 import { lines, query } from "../panels.ts";
@@ -14,7 +14,7 @@ export const topic: Dashboard = {
         lines(
           "Records in",
           "ops",
-          "Records a second that clients write.",
+          "Records produced per second.",
           query(
             'sum by (topic) (rate(kafka_server_brokertopicmetrics_messagesin_total{topic=~"$topic"}[]))',
             "{{topic}}",
@@ -23,7 +23,7 @@ export const topic: Dashboard = {
         lines(
           "Bytes in and out",
           "Bps",
-          "Records as clients write and read them.",
+          "Bytes produced and consumed by clients.",
           query(
             'sum by (topic) (rate(kafka_server_brokertopicmetrics_bytesin_total{topic=~"$topic"}[]))',
             "{{topic}} in",
@@ -36,7 +36,7 @@ export const topic: Dashboard = {
         lines(
           "By partition",
           "ops",
-          "Records a second in each partition. One that stands out has most of the keys.",
+          "Records per second in each partition. An outlier means that the keys are skewed.",
           query(
             'sum by (topic, partition) (rate(kafka_topic_partition_current_offset{topic=~"$topic"}[]))',
             "{{topic}} {{partition}}",
@@ -50,16 +50,16 @@ export const topic: Dashboard = {
         lines(
           "Size",
           "bytes",
-          "Of each partition, on the node where it is largest.",
+          "Size of each partition's largest replica.",
           query(
             'max by (topic, partition) (kafka_log_log_size{topic=~"$topic"})',
             "{{topic}} {{partition}}",
           ),
         ),
         lines(
-          "Records kept",
+          "Records retained",
           "short",
-          "Offsets between the first record that is there and the last.",
+          "Difference between the latest and the earliest offsets.",
           query(
             'sum by (topic) (kafka_topic_partition_current_offset{topic=~"$topic"} - kafka_topic_partition_oldest_offset{topic=~"$topic"})',
             "{{topic}}",
@@ -68,7 +68,7 @@ export const topic: Dashboard = {
         lines(
           "Replicas in sync",
           "none",
-          "The fewest of any partition, and how many there are.",
+          "The lowest in-sync and total replica counts of any partition.",
           query(
             'min by (topic) (kafka_topic_partition_in_sync_replica{topic=~"$topic"})',
             "{{topic}} in sync",
@@ -79,9 +79,9 @@ export const topic: Dashboard = {
           ),
         ),
         lines(
-          "Not led by the first replica",
+          "Non-preferred leaders",
           "none",
-          "Such partitions are led elsewhere since a node was away, until leaders are balanced again.",
+          "Partitions whose leader moved while a node was down. They move back when leaders are rebalanced.",
           query(
             'sum by (topic) (1 - kafka_topic_partition_leader_is_preferred{topic=~"$topic"})',
             "{{topic}}",
@@ -100,7 +100,7 @@ export const group: Dashboard = {
   variables: [{ name: "group", from: "kafka_consumergroup_lag_sum" }],
   rows: [
     {
-      title: "How far behind?",
+      title: "Progress",
       panels: [
         lines(
           "Lag",
@@ -114,7 +114,7 @@ export const group: Dashboard = {
         lines(
           "Lag in time",
           "s",
-          "How long the group would need for its lag as fast as it reads now. No line: it reads nothing.",
+          "Time that the group needs to read its backlog at its current rate. Empty if the group isn't reading.",
           query(
             `sum by (consumergroup, topic) (kafka_consumergroup_lag_sum{${ofGroup}}) / (sum by (consumergroup, topic) (rate(kafka_consumergroup_current_offset_sum{${ofGroup}}[])) > 0)`,
             "{{consumergroup}} {{topic}}",
@@ -123,16 +123,16 @@ export const group: Dashboard = {
         lines(
           "Lag by partition",
           "short",
-          "One that stands out has a slow consumer, a record that cannot be dealt with, or most of the keys.",
+          "An outlier points to a slow consumer, a record that can't be processed, or skewed keys.",
           query(
             `max by (consumergroup, topic, partition) (kafka_consumergroup_lag{${ofGroup}})`,
             "{{topic}} {{partition}}",
           ),
         ),
         lines(
-          "Read",
+          "Consumption rate",
           "ops",
-          "Records a second that the group commits.",
+          "Records committed by the group per second.",
           query(
             `sum by (consumergroup, topic) (rate(kafka_consumergroup_current_offset_sum{${ofGroup}}[]))`,
             "{{consumergroup}} {{topic}}",

@@ -1,4 +1,4 @@
-// Of single nodes: their clients, threads and disks.
+// Per-node dashboards: clients, requests, threads and disks.
 
 import type { Dashboard } from "../description.ts";
 import { lines, query } from "../panels.ts";
@@ -16,7 +16,7 @@ export const node: Dashboard = {
         lines(
           "Connections",
           "none",
-          "By listener.",
+          "Open connections by listener.",
           query(
             `sum by (instance, listener) (kafka_server_socket_server_metrics_connection_count{${onNode}})`,
             "{{instance}} {{listener}}",
@@ -25,7 +25,7 @@ export const node: Dashboard = {
         lines(
           "Client libraries",
           "none",
-          "Connections by what the client says of itself.",
+          "Connections by the software name and version that clients report.",
           query(
             `sum by (clientSoftwareName, clientSoftwareVersion) (kafka_server_socket_server_metrics_connections_software{${onNode}})`,
             "{{clientSoftwareName}} {{clientSoftwareVersion}}",
@@ -41,9 +41,9 @@ export const node: Dashboard = {
           ),
         ),
         lines(
-          "Logins that failed",
+          "Failed logins",
           "ops",
-          "A second, by listener.",
+          "Failed logins per second, by listener.",
           query(
             `sum by (instance, listener) (rate(kafka_server_socket_server_metrics_failed_authentication_total{${onNode}}[]))`,
             "{{instance}} {{listener}}",
@@ -57,7 +57,7 @@ export const node: Dashboard = {
         lines(
           "Requests",
           "ops",
-          "A second, by API.",
+          "Requests per second, by API.",
           query(
             `sum by (request) (rate(kafka_network_requestmetrics_requests_total{${onNode}}[]))`,
             "{{request}}",
@@ -66,7 +66,7 @@ export const node: Dashboard = {
         lines(
           "Latency",
           "s",
-          "For one request in a hundred, by API, without the time for which it waited for records.",
+          "99th percentile by API, excluding time spent waiting for new records.",
           query(
             `histogram_quantile(0.99, sum by (le, request) (rate(gofka_request_duration_seconds_bucket{${onNode}}[])))`,
             "{{request}}",
@@ -75,36 +75,36 @@ export const node: Dashboard = {
         lines(
           "Errors",
           "ops",
-          "Error codes in responses, a second. Many are part of the protocol: clients ask again, or elsewhere.",
+          "Error codes in responses per second. Many are routine, and clients retry them.",
           query(
             `sum by (request, error) (rate(kafka_network_requestmetrics_errors_total{${onNode},error!="NONE"}[]))`,
             "{{request}} {{error}}",
           ),
         ),
         lines(
-          "Responses not taken",
+          "Unsent responses",
           "bytes",
-          "In memory, because clients read slowly.",
+          "Response bytes buffered for clients that read slowly.",
           query(`sum by (instance) (gofka_response_unsent_bytes{${onNode}})`),
         ),
       ],
     },
     {
-      title: "The process",
+      title: "Process",
       panels: [
         lines(
           "Memory",
           "bytes",
-          "Of the process.",
+          "Resident memory of the process.",
           query(`process_resident_memory_bytes{${onNode}}`),
         ),
         lines(
-          "Processors",
+          "CPU",
           "none",
-          "How many it keeps busy.",
+          "Cores in use.",
           query(`rate(process_cpu_seconds_total{${onNode}}[])`),
         ),
-        lines("Files and sockets", "none", "That are open.", query(`process_open_fds{${onNode}}`)),
+        lines("Files and sockets", "none", "Open file descriptors.", query(`process_open_fds{${onNode}}`)),
         lines(
           "Partitions",
           "none",
@@ -128,34 +128,34 @@ export const threads: Dashboard = {
         lines(
           "Busy",
           "percentunit",
-          "The share of time in which a worker has something to do.",
+          "Share of time that each worker is active.",
           query(`rate(gofka_worker_active_seconds_total{${onNode}}[])`, "{{instance}} {{worker}}"),
         ),
         lines(
-          "Late",
+          "Event loop delay",
           "s",
-          "By how much the event loop of a worker was late for one turn in a hundred. Every request waits as long.",
+          "99th percentile of each worker's event loop delay, which adds to request latency.",
           query(
             `gofka_event_loop_delay_seconds{${onNode},percentile="99"}`,
             "{{instance}} {{worker}}",
           ),
         ),
         lines(
-          "Messages that wait",
+          "Queued messages",
           "none",
-          "In the mailboxes of a worker's actors. They are empty between two turns of the event loop.",
+          "Messages in the mailboxes of a worker's actors. Mailboxes are empty between event loop iterations.",
           query(`gofka_mailbox_messages{${onNode}}`, "{{instance}} {{worker}}"),
         ),
         lines(
           "Between workers",
           "ops",
-          "Envelopes a second from one worker of a node to another.",
+          "Messages per second between a node's workers.",
           query(`rate(gofka_hops_total{${onNode}}[])`, "{{instance}} {{worker}}"),
         ),
         lines(
           "Memory",
           "bytes",
-          "Of a worker's objects and buffers.",
+          "Heap and buffer memory of each worker.",
           query(
             `gofka_worker_heap_bytes{${onNode}} + gofka_worker_buffer_bytes{${onNode}}`,
             "{{instance}} {{worker}}",
@@ -169,21 +169,21 @@ export const threads: Dashboard = {
         lines(
           "Syncs",
           "ops",
-          "A second, until records are safe from a power cut.",
+          "Disk syncs per second. A sync makes records survive a power failure.",
           query(`sum by (instance) (rate(gofka_sync_duration_seconds_count{${onNode}}[]))`),
         ),
         lines(
-          "How long a sync takes",
+          "Sync latency",
           "s",
-          "For one in a hundred. With gofka.flush.policy=group producers wait for it.",
+          "99th percentile. With gofka.flush.policy=group, producers wait for the sync.",
           query(
             `histogram_quantile(0.99, sum by (le, instance) (rate(gofka_sync_duration_seconds_bucket{${onNode}}[])))`,
           ),
         ),
         lines(
-          "Free",
+          "Free space",
           "bytes",
-          "Now, and in a day if it goes on as in the last six hours.",
+          "Free space now, and projected a day ahead from the last six hours.",
           query(`gofka_disk_free_bytes{${onNode}}`, "{{instance}} {{directory}}"),
           query(
             `predict_linear(gofka_disk_free_bytes{${onNode}}[6h], 86400)`,
@@ -193,7 +193,7 @@ export const threads: Dashboard = {
         lines(
           "Written and read",
           "Bps",
-          "By the process.",
+          "Disk I/O of the process.",
           query(
             `rate(kafka_server_kafkaserver_linux_disk_write_bytes{${onNode}}[])`,
             "{{instance}} written",
