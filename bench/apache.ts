@@ -18,7 +18,7 @@ export type ProducerPerformance = {
 /** Share of the records that warm up the JVM. The tool leaves them out of its results. */
 const WARM_SHARE = 0.25;
 /** Interval for sampling the tool's CPU time. The last sample is reported. */
-const LOOK_MS = 50;
+const SAMPLE_INTERVAL_MS = 50;
 
 const steadyLine =
   /^(\d+) steady state records sent, ([\d.]+) records\/sec .*?, (\d+) ms 50th, \d+ ms 95th, (\d+) ms 99th, (\d+) ms 99\.9th/m;
@@ -72,20 +72,20 @@ export async function producerPerformance(
   let cpuSeconds = 0;
   child.stdout.on("data", (chunk: Buffer) => (output += chunk.toString()));
   child.stderr.on("data", (chunk: Buffer) => (output += chunk.toString()));
-  const look = setInterval(() => {
+  const sampler = setInterval(() => {
     try {
       cpuSeconds = usageOf(child.pid!).cpuSeconds;
     } catch {
       // The process has just exited.
     }
-  }, LOOK_MS);
+  }, SAMPLE_INTERVAL_MS);
   const { promise, resolve, reject } = Promise.withResolvers<void>();
   child.on("error", reject);
   child.on("close", () => resolve());
   try {
     await promise;
   } finally {
-    clearInterval(look);
+    clearInterval(sampler);
   }
   return parsePerformance(output, what, cpuSeconds, (performance.now() - startedMs) / 1_000);
 }

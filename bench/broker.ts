@@ -163,14 +163,14 @@ export async function launch(options: Launch): Promise<Broker> {
   const end = (signal: NodeJS.Signals): Promise<number | null> => {
     const { promise, resolve } = Promise.withResolvers<number | null>();
     if (running.exited) return Promise.resolve(child.exitCode);
-    const tell = (each: NodeJS.Signals): boolean =>
+    const sendSignal = (each: NodeJS.Signals): boolean =>
       options.isGroup === true ? process.kill(-child.pid!, each) : child.kill(each);
-    const late = setTimeout(() => tell("SIGKILL"), STOP_MS_MAX);
+    const late = setTimeout(() => sendSignal("SIGKILL"), STOP_MS_MAX);
     child.once("close", (code) => {
       clearTimeout(late);
       resolve(code);
     });
-    tell(signal);
+    sendSignal(signal);
     return promise;
   };
   return {

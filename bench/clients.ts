@@ -11,7 +11,7 @@ import { parseArgs } from "node:util";
 import { Kafka } from "../clients/node/src/index.ts";
 import type { ClientName, Role } from "./clients/clients.ts";
 import { clientNames } from "./clients/clients.ts";
-import type { Work, Worked } from "./clients/work.ts";
+import type { Work, WorkResult } from "./clients/work.ts";
 import { installPeers } from "./codec/platformatic-library.ts";
 import { spread } from "./figures.ts";
 import { startGofka } from "./gofka.ts";
@@ -38,7 +38,7 @@ const sizes = [
 ];
 const goals = { rate: 1.5, cpu: 0.7 };
 
-function run(work: Work): Promise<Worked> {
+function run(work: Work): Promise<WorkResult> {
   const file = join(import.meta.dirname, "clients/work.ts");
   const { profile } = given;
   const profiling = profile === undefined ? [] : ["--cpu-prof", "--cpu-prof-dir", profile];
@@ -52,18 +52,18 @@ function run(work: Work): Promise<Worked> {
   child.stdout.on("data", (chunk: Buffer) => (output += String(chunk)));
   return new Promise((resolve, reject) => {
     child.on("close", (code) => {
-      if (code === 0) resolve(JSON.parse(output) as Worked);
+      if (code === 0) resolve(JSON.parse(output) as WorkResult);
       else reject(new Error(`${work.client} did not finish: ${output}`));
     });
   });
 }
 
-type Results = ReadonlyMap<ClientName, readonly Worked[]>;
-const rateOf = ({ messages, seconds }: Worked): number => messages / seconds;
-const costOf = ({ messages, cpuSeconds }: Worked): number => (cpuSeconds / messages) * 1e6;
+type Results = ReadonlyMap<ClientName, readonly WorkResult[]>;
+const rateOf = ({ messages, seconds }: WorkResult): number => messages / seconds;
+const costOf = ({ messages, cpuSeconds }: WorkResult): number => (cpuSeconds / messages) * 1e6;
 
 function print(results: Results): void {
-  const medians = (of: (each: Worked) => number) =>
+  const medians = (of: (each: WorkResult) => number) =>
     [...results.values()].map((all) => spread(all.map(of)).median);
   for (const [name, all] of results) {
     const resident = spread(all.map(({ residentMiB }) => residentMiB)).median.toFixed(0);
@@ -107,9 +107,9 @@ async function withTopic<T>(topic: string, work: () => Promise<T>): Promise<T> {
   }
 }
 
-async function measure(turn: (client: ClientName) => Promise<Worked>): Promise<void> {
+async function measure(turn: (client: ClientName) => Promise<WorkResult>): Promise<void> {
   const wanted = clientNames.filter((name) => given.clients.split(",").includes(name));
-  const results = new Map<ClientName, Worked[]>(wanted.map((name) => [name, []]));
+  const results = new Map<ClientName, WorkResult[]>(wanted.map((name) => [name, []]));
   for (let round = 0; round < Number(given.rounds); round++) {
     for (const client of wanted) results.get(client)!.push(await turn(client));
   }

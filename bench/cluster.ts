@@ -27,7 +27,7 @@ const { values: given } = parseArgs({
 });
 const workers = given.workers === undefined ? undefined : Number(given.workers);
 const TOPICS = Number(given.topics);
-const ASKERS = 10;
+const CLIENTS = 10;
 const IDLE_MS = 10_000;
 const ROUND_TRIPS = 20_000;
 const REPLAY_GOAL_MS = 1_000;
@@ -45,27 +45,27 @@ const rows = {
   cold: { name: "cold start to first ack", unit: "ms", atMost: 0.25 },
   killed: { name: "kill -9 of the controller, until a topic is created", unit: "ms", atMost: 0.25 },
   frozen: { name: "SIGSTOP of the controller, until a topic is created", unit: "ms", atMost: 1 },
-  topics: { name: `${TOPICS} topics, ${ASKERS} at a time`, unit: "topics/s", atLeast: 3 },
+  topics: { name: `${TOPICS} topics, ${CLIENTS} at a time`, unit: "topics/s", atLeast: 3 },
   memory: { name: "three idle nodes, PSS", unit: "MiB" },
 } satisfies Record<string, Row>;
 
 type Figures = Record<keyof typeof rows, number>;
 
-async function madeInMs(nodes: ThreeNodes, harm: (leader: number) => Promise<void> | void) {
+async function failover(nodes: ThreeNodes, inject: (leader: number) => Promise<void> | void) {
   const leader = await nodes.leader();
   const others = nodes.plans.filter((_, at) => at !== leader).map(({ port }) => port);
   const startedMs = performance.now();
-  await harm(leader);
+  await inject(leader);
   await firstTopic(others, `harmed-${Math.round(startedMs)}`);
   return { leader, tookMs: performance.now() - startedMs };
 }
 
-async function makeTopics(ports: readonly number[]): Promise<number> {
+async function topicsPerSecond(ports: readonly number[]): Promise<number> {
   let next = 0;
   const startedMs = performance.now();
   await Promise.all(
-    Array.from({ length: ASKERS }, async (_, asker) => {
-      const client = clientOf([ports[asker % ports.length]!]);
+    Array.from({ length: CLIENTS }, async (_, index) => {
+      const client = clientOf([ports[index % ports.length]!]);
       while (next < TOPICS) {
         const name = `many-${next++}`;
         await client.createTopic({ name, partitions: 1, replicationFactor: 1 });
@@ -90,21 +90,21 @@ async function measure(maker: Maker, scratch: string): Promise<Figures> {
     await sleep(IDLE_MS);
     const memory = nodes.pssMiB();
 
-    const killed = await madeInMs(nodes, (leader) => nodes.kill(leader));
+    const killed = await failover(nodes, (leader) => nodes.kill(leader));
     await nodes.start(killed.leader);
     await nodes.whole();
-    const frozen = await madeInMs(nodes, (leader) => nodes.signal(leader, "SIGSTOP"));
+    const frozen = await failover(nodes, (leader) => nodes.signal(leader, "SIGSTOP"));
     nodes.signal(frozen.leader, "SIGCONT");
     await sleep(1_000);
     await nodes.whole();
-    const topics = await makeTopics(ports);
+    const topics = await topicsPerSecond(ports);
     return { cold, memory, killed: killed.tookMs, frozen: frozen.tookMs, topics };
   } finally {
     await nodes.stop();
   }
 }
 
-function tell(row: Row, ours: readonly number[], theirs: readonly number[]): void {
+function printRow(row: Row, ours: readonly number[], theirs: readonly number[]): void {
   console.log(`\n${row.name}`);
   if (ours.length > 0) console.log(`    gofka    ${shown(spread(ours))} ${row.unit}`);
   if (theirs.length > 0) console.log(`    kafka    ${shown(spread(theirs))} ${row.unit}`);
@@ -147,7 +147,7 @@ try {
   }
   for (const [key, row] of Object.entries(rows)) {
     const of = (side: Maker) => measured[side].map((figures) => figures[key as keyof Figures]);
-    tell(row, of("gofka"), of("kafka"));
+    printRow(row, of("gofka"), of("kafka"));
     if (key !== "memory" || measured.gofka.length === 0) continue;
     const { median } = spread(of("gofka"));
     console.log(`    at most ${PSS_GOAL_MIB} MiB: ${median <= PSS_GOAL_MIB ? "met" : "NOT MET"}`);

@@ -35,8 +35,8 @@ const seconds = Number(given.seconds);
 const topic = "bench";
 const partitions = 100;
 /** A short heartbeat interval, so that the clients' waiting doesn't dominate the result. */
-const EAGER_MS = 25;
-const PATIENT_MS = 3_000;
+const FAST_HEARTBEAT_MS = 25;
+const DEFAULT_HEARTBEAT_MS = 3_000;
 /** Number of 100-member groups that warm up each side. */
 const WARM_CROWDS = 20;
 let groups = 0;
@@ -46,7 +46,7 @@ async function stable(broker: Broker, count: number): Promise<{ crowd: Crowd; to
   const groupId = freshGroup();
   await committed(broker.bootstrap, groupId, topic, 0);
   const crowd = new Crowd();
-  await crowd.connect(count, broker.bootstrap, groupId, EAGER_MS);
+  await crowd.connect(count, broker.bootstrap, groupId, FAST_HEARTBEAT_MS);
   const startedMs = performance.now();
   crowd.start();
   await crowd.stable(count);
@@ -88,7 +88,7 @@ const leaveRow: Row = {
     await left;
     crowd.close();
     // Members only learn of a rebalance from their next heartbeat, which no broker can speed up.
-    return { value, notes: { "ms beyond the heartbeat interval": value - EAGER_MS } };
+    return { value, notes: { "ms beyond the heartbeat interval": value - FAST_HEARTBEAT_MS } };
   },
 };
 
@@ -117,7 +117,7 @@ async function thousandGroups(broker: Broker): Promise<Crowd[]> {
     await Promise.all(
       Array.from({ length: 20 }, async () => {
         const crowd = new Crowd();
-        await crowd.connect(2, broker.bootstrap, freshGroup(), PATIENT_MS);
+        await crowd.connect(2, broker.bootstrap, freshGroup(), DEFAULT_HEARTBEAT_MS);
         made.push(crowd);
         crowd.start();
         await crowd.stable(2);

@@ -66,7 +66,7 @@ export function loadCommand(
 type Running = {
   readonly child: ChildProcess;
   /** Resolves with stdout, or rejects with stderr if the process fails. */
-  readonly said: Promise<string>;
+  readonly stdout: Promise<string>;
 };
 
 function run(mode: string, bootstrap: string, options: LoadOptions, cores?: string): Running {
@@ -91,7 +91,7 @@ function run(mode: string, bootstrap: string, options: LoadOptions, cores?: stri
     if (code === 0) resolve(out);
     else reject(new Error(`${mode} against ${bootstrap}: ${why}`));
   });
-  return { child, said: promise };
+  return { child, stdout: promise };
 }
 
 /** Runs the generator once. If it fails, the error message contains its stderr. */
@@ -101,7 +101,7 @@ export async function load<T = LoadResult>(
   options: LoadOptions = {},
   cores?: string,
 ): Promise<T> {
-  return JSON.parse(await run(mode, bootstrap, options, cores).said) as T;
+  return JSON.parse(await run(mode, bootstrap, options, cores).stdout) as T;
 }
 
 export type HeldConnections = {
@@ -114,13 +114,13 @@ export async function holdConnections(
   bootstrap: string,
   options: LoadOptions,
 ): Promise<HeldConnections> {
-  const { child, said } = run("connections", bootstrap, options);
+  const { child, stdout } = run("connections", bootstrap, options);
   const opened = new Promise<void>((resolve) => child.stdout!.once("data", () => resolve()));
-  await Promise.race([opened, said]);
+  await Promise.race([opened, stdout]);
   return {
     end: async () => {
       child.stdin!.end();
-      return JSON.parse((await said).trim().split("\n").at(-1)!) as {
+      return JSON.parse((await stdout).trim().split("\n").at(-1)!) as {
         asked: number;
         failed: number;
       };

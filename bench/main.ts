@@ -102,7 +102,7 @@ async function main(): Promise<void> {
           process.exitCode = 1;
           console.log(`[${key}] ${row.name}: FAILED: ${String(error)}\n`);
         },
-        told: (line) => console.log(`${line}\n`),
+        log: (line) => console.log(`${line}\n`),
       },
     );
   } finally {

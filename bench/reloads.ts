@@ -19,7 +19,7 @@ const { values: given } = parseArgs({ options: { times: { type: "string", defaul
 const BAD_EVERY = 10;
 const CALLERS = 4;
 /** The node polls the file every second and waits 200 ms for it to settle. */
-const TAKEN_WITHIN_MS = 10_000;
+const RELOAD_TIMEOUT_MS = 10_000;
 const apiVersions = Buffer.from("0000000a00120000000000070000", "hex");
 
 const scratch = mkdtempSync(join(tmpdir(), "gofka-reloads-"));
@@ -105,15 +105,15 @@ try {
       const good = newest;
       replace("-----BEGIN CERTIFICATE-----\nnot one\n-----END CERTIFICATE-----\n");
       refused += 1;
-      const told = (): number => broker.output().split("the old ones stay in use").length - 1;
-      while (told() < refused) await sleep(20);
+      const rejectionsLogged = (): number => broker.output().split("the old ones stay in use").length - 1;
+      while (rejectionsLogged() < refused) await sleep(20);
       if ((await call(securePort)) !== good) failures.push("a bad file changed the certificate");
       continue;
     }
     renew();
     const fromMs = performance.now();
     while ((await call(securePort)) !== newest) {
-      if (performance.now() - fromMs > TAKEN_WITHIN_MS) throw new Error("the node didn't load the new certificate");
+      if (performance.now() - fromMs > RELOAD_TIMEOUT_MS) throw new Error("the node didn't load the new certificate");
       await sleep(20);
     }
     takenMs.push(performance.now() - fromMs);

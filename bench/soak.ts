@@ -40,7 +40,7 @@ function handles(pid: number): number {
   return readdirSync(`/proc/${pid}/fd`).length;
 }
 
-async function mostThatGoes({ bootstrap }: Broker): Promise<number> {
+async function maximumRate({ bootstrap }: Broker): Promise<number> {
   const rates: number[] = [];
   for (let i = 0; i < 5; i++) {
     const options = { topic, recordBytes, duration: "5s", warmup: "2s" };
@@ -83,7 +83,7 @@ const broker = await startGofka({
 const turns: Turn[] = [];
 try {
   await load("create", broker.bootstrap, { topic, partitions: 6, configs });
-  const most = await mostThatGoes(broker);
+  const most = await maximumRate(broker);
   const rate = Math.round(most * Number(given.share));
   console.log(`at most ${Math.round(most)} records/s of ${recordBytes} B; ${rate} from now on`);
   const startedMs = performance.now();

@@ -101,7 +101,7 @@ const loads: Readonly<Record<string, Load>> = {
   },
 };
 
-type Watched = { readonly results: readonly unknown[]; readonly of: Batches };
+type ProbeRun = { readonly results: readonly unknown[]; readonly of: Batches };
 
 /**
  * Runs a node under one load with one probe. `watch` starts an external observer and returns its
@@ -111,7 +111,7 @@ async function under(
   what: Load,
   probe: string,
   watch?: (broker: Broker) => Promise<() => Promise<void>>,
-): Promise<Watched> {
+): Promise<ProbeRun> {
   const directory = mkdtempSync(join(tmpdir(), "gofka-stages-"));
   const module = join(import.meta.dirname, "stages/probe.ts");
   const broker = await startGofka({

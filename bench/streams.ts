@@ -128,8 +128,8 @@ function report(name: string, found: Readonly<Record<SideName, readonly Figures[
       goal === undefined ? "" : ` (goal: ${figure === "records/s" ? ">=" : "<="} ${goal})`;
     const times = `${(ours! / theirs!).toFixed(2)}x${wanted}`;
     const digits = ours! < 100 ? 2 : 0;
-    const told = [ours!.toFixed(digits), theirs!.toFixed(digits)].map((text) => text.padStart(10));
-    process.stdout.write(`  ${figure.padEnd(24)}${told.join("")}  ${times}\n`);
+    const cells = [ours!.toFixed(digits), theirs!.toFixed(digits)].map((text) => text.padStart(10));
+    process.stdout.write(`  ${figure.padEnd(24)}${cells.join("")}  ${times}\n`);
   }
 }
 

@@ -19,7 +19,7 @@ export type TableOptions = {
   readonly minutes: number;
   readonly done: (key: string, row: Row, pairs: readonly Pair[]) => void;
   readonly failed: (key: string, row: Row, error: unknown) => void;
-  readonly told: (line: string) => void;
+  readonly log: (line: string) => void;
 };
 
 export type Chosen = readonly (readonly [key: string, row: Row])[];
@@ -85,13 +85,13 @@ class Table {
   }
 
   async steady(chosen: readonly (readonly [string, SteadyRow])[]): Promise<void> {
-    const { left, right, settings, told } = this.options;
+    const { left, right, settings, log } = this.options;
     const brokers = new Map<Side, Broker>();
     try {
       for (const side of [left, right]) {
         const broker = await side.start({ port: 0 });
         brokers.set(side, broker);
-        told(`${side.label}: first response after ${broker.firstAnswerMs.toFixed(0)} ms`);
+        log(`${side.label}: first response after ${broker.firstAnswerMs.toFixed(0)} ms`);
         await warmUp(broker, settings);
       }
       for (const [key, row] of chosen) {
@@ -103,7 +103,7 @@ class Table {
       for (const [side, broker] of brokers) {
         const { residentMiB, residentPeakMiB, cpuSeconds } = broker.usage();
         const memory = `RSS ${residentMiB.toFixed(0)} MiB, peak ${residentPeakMiB.toFixed(0)} MiB`;
-        told(`${side.label} after all steady rows: ${memory}; CPU ${cpuSeconds.toFixed(1)} s`);
+        log(`${side.label} after all steady rows: ${memory}; CPU ${cpuSeconds.toFixed(1)} s`);
       }
     } finally {
       for (const broker of brokers.values()) await broker.stop();

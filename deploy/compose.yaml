@@ -1,13 +1,13 @@
-# Three nodes, one cluster: docker compose -f deploy/compose.yaml up --build
-# Clients on this machine come to 127.0.0.1:9092, 9093 or 9094.
+# A three-node cluster: docker compose -f deploy/compose.yaml up --build
+# Clients on this machine connect to 127.0.0.1:9092, 9093 or 9094.
 name: gofka
 
 x-node: &node
   image: gofka
-  # It is built here, by one service for all of them, and not asked for elsewhere.
+  # gofka-1 builds the image for all three services, so never pull it.
   pull_policy: never
   restart: unless-stopped
-  # A node stops within five seconds, and hands the lead over first; thousands of logs take longer to close.
+  # A node hands over leadership and stops within five seconds, but closing thousands of logs takes longer.
   stop_grace_period: 60s
 
 services:

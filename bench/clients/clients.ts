@@ -100,8 +100,8 @@ export const clients = {
       const groupId = `${process.pid}`;
       const consumer = new Kafka({ brokers }).consumer({ groupId, ...fetching });
       await consumer.subscribe({ topic, fromBeginning: true });
-      const heard = reading(counted);
-      await consumer.run({ eachBatch: async ({ batch }) => batch.messages.forEach(heard) });
+      const onMessage = reading(counted);
+      await consumer.run({ eachBatch: async ({ batch }) => batch.messages.forEach(onMessage) });
     },
   },
   kafkajs: {
@@ -118,8 +118,8 @@ export const clients = {
       const consumer = (await kafkajs(work)).consumer({ groupId, ...fetching });
       await consumer.connect();
       await consumer.subscribe({ topic: work.topic, fromBeginning: true });
-      const heard = reading(counted);
-      await consumer.run({ eachBatch: async ({ batch }) => batch.messages.forEach(heard) });
+      const onMessage = reading(counted);
+      await consumer.run({ eachBatch: async ({ batch }) => batch.messages.forEach(onMessage) });
     },
   },
   platformatic: {

@@ -26,7 +26,7 @@ type Memory = { readonly heapMiB: number; readonly residentMiB: number; readonly
 
 const TOPIC = "soak";
 const EVERY_MS = 10;
-const LOOK_EVERY_MS = 30_000;
+const SAMPLE_INTERVAL_MS = 30_000;
 /** Share of the run that is ignored while code is compiled and buffers grow to their final size. */
 const SETTLED_AFTER = 1 / 2;
 
@@ -69,12 +69,12 @@ function start(role: string, brokers: string): ChildProcess {
 }
 
 async function memoryOf(child: ChildProcess): Promise<Memory> {
-  const told = new Promise<Memory>((resolve, reject) => {
+  const reply = new Promise<Memory>((resolve, reject) => {
     child.once("message", (memory) => resolve(memory as Memory));
     child.once("exit", (code) => reject(new Error(`a client exited with ${code}`)));
   });
   child.send("memory");
-  return await told.finally(() => child.removeAllListeners("exit"));
+  return await reply.finally(() => child.removeAllListeners("exit"));
 }
 
 type Point = { readonly hours: number; readonly value: number };
@@ -88,7 +88,7 @@ function slopeOf(points: readonly Point[]): number {
   return above / mean((point) => (point.hours - hours) ** 2);
 }
 
-async function look(): Promise<void> {
+async function monitor(): Promise<void> {
   const broker = await startGofka({ settings: { "log.retention.check.interval.ms": "5000" } });
   const configs = { "segment.bytes": 16 * 2 ** 20, "retention.bytes": 64 * 2 ** 20 };
   const configEntries = Object.entries(configs).map(([name, value]) => ({
@@ -100,15 +100,15 @@ async function look(): Promise<void> {
     await admin.createTopics({ topics: [{ topic: TOPIC, numPartitions: 3, configEntries }] });
   }
   const children = ["produce", "consume"].map((role) => start(role, broker.bootstrap));
-  const looks: { readonly hours: number; readonly both: readonly Memory[] }[] = [];
+  const samples: { readonly hours: number; readonly both: readonly Memory[] }[] = [];
   const startedMs = performance.now();
   const hoursMax = Number(given.minutes) / 60;
   try {
     for (let hours = 0; hours < hoursMax;) {
-      await sleep(LOOK_EVERY_MS);
+      await sleep(SAMPLE_INTERVAL_MS);
       hours = (performance.now() - startedMs) / 3_600_000;
       const both = await Promise.all(children.map(memoryOf));
-      looks.push({ hours, both });
+      samples.push({ hours, both });
       const texts = both.map(({ heapMiB, residentMiB, messages }) => {
         return `heap ${heapMiB.toFixed(1)}, resident ${residentMiB.toFixed(0)} MiB, ${messages} messages`;
       });
@@ -118,7 +118,7 @@ async function look(): Promise<void> {
     for (const child of children) child.disconnect();
     await broker.stop();
   }
-  const settled = looks.filter(({ hours }) => hours > hoursMax * SETTLED_AFTER);
+  const settled = samples.filter(({ hours }) => hours > hoursMax * SETTLED_AFTER);
   for (const [at, name] of ["producer", "consumer"].entries()) {
     const growth = (of: (memory: Memory) => number): string =>
       slopeOf(settled.map(({ hours, both }) => ({ hours, value: of(both[at]!) }))).toFixed(1);
@@ -127,4 +127,4 @@ async function look(): Promise<void> {
   }
 }
 
-await (given.role === undefined ? look() : work(given.role));
+await (given.role === undefined ? monitor() : work(given.role));

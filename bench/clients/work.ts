@@ -14,7 +14,7 @@ export type Work = ClientLoad & {
   readonly seconds: number | null;
 };
 
-export type Worked = {
+export type WorkResult = {
   readonly seconds: number;
   readonly cpuSeconds: number;
   readonly messages: number;
@@ -44,13 +44,13 @@ function counted(messages: number): void {
 
 function end({ ms, cpu, done: before }: Start, nowMs: number): void {
   const { user, system } = process.cpuUsage(cpu);
-  const worked: Worked = {
+  const result: WorkResult = {
     seconds: (nowMs - ms) / 1000,
     cpuSeconds: (user + system) / 1e6,
     messages: done - before,
     residentMiB: process.memoryUsage.rss() / 1024 / 1024,
   };
-  process.stdout.write(JSON.stringify(worked), () => process.exit(0));
+  process.stdout.write(JSON.stringify(result), () => process.exit(0));
   // Ignore any further progress.
   start = { ms: Infinity, cpu, done: Infinity };
 }

@@ -158,7 +158,7 @@ export class Crowd {
     const connecting = Array.from({ length: count }, () =>
       Member.connect(bootstrap, groupId, intervalMs, (member, generationId, size) => {
         this.generations.set(member, { generationId, size });
-        this.look();
+        this.checkStable();
       }),
     );
     this.members.push(...(await Promise.all(connecting)));
@@ -173,7 +173,7 @@ export class Crowd {
     this.wanted = count;
     return new Promise((resolve) => {
       this.done = resolve;
-      this.look();
+      this.checkStable();
     });
   }
 
@@ -182,7 +182,7 @@ export class Crowd {
     this.members.splice(this.members.indexOf(member), 1);
   }
 
-  private look(): void {
+  private checkStable(): void {
     if (this.done === undefined || this.generations.size !== this.wanted) return;
     const [first, ...others] = this.generations.values();
     if (first?.size !== this.wanted) return;

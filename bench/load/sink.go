@@ -153,15 +153,15 @@ func sinkMetadata(asked *kmsg.MetadataRequest, address *net.TCPAddr, partitions 
 	response.Brokers = append(response.Brokers, broker)
 	response.ControllerID, response.ClusterID = 1, kmsg.StringPtr("sink-"+strconv.Itoa(address.Port))
 	for _, topic := range asked.Topics {
-		told := kmsg.NewMetadataResponseTopic()
-		told.Topic = topic.Topic
+		described := kmsg.NewMetadataResponseTopic()
+		described.Topic = topic.Topic
 		for index := range int32(partitions) {
 			partition := kmsg.NewMetadataResponseTopicPartition()
 			partition.Partition, partition.Leader, partition.LeaderEpoch = index, 1, 0
 			partition.Replicas, partition.ISR = []int32{1}, []int32{1}
-			told.Partitions = append(told.Partitions, partition)
+			described.Partitions = append(described.Partitions, partition)
 		}
-		response.Topics = append(response.Topics, told)
+		response.Topics = append(response.Topics, described)
 	}
 	return response
 }

@@ -90,7 +90,7 @@ func (o options) readers(ctx context.Context) ([]*reader, error) {
 	topic := kmsg.NewMetadataRequestTopic()
 	topic.Topic = &o.topic
 	metadata.Topics = append(metadata.Topics, topic)
-	told, err := metadata.RequestWith(ctx, probe)
+	response, err := metadata.RequestWith(ctx, probe)
 	if err != nil {
 		return nil, err
 	}
@@ -100,8 +100,8 @@ func (o options) readers(ctx context.Context) ([]*reader, error) {
 		if err != nil {
 			return nil, err
 		}
-		count := len(told.Topics[0].Partitions)
-		readers[i] = &reader{client: client, topic: o.topic, id: told.Topics[0].TopicID, next: make([]int64, count)}
+		count := len(response.Topics[0].Partitions)
+		readers[i] = &reader{client: client, topic: o.topic, id: response.Topics[0].TopicID, next: make([]int64, count)}
 	}
 	return readers, nil
 }

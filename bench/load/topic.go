@@ -28,7 +28,7 @@ func runCreate(ctx context.Context, o options) (any, error) {
 	if _, err := admin.DeleteTopic(ctx, o.topic); err != nil && !errors.Is(err, kerr.UnknownTopicOrPartition) {
 		return nil, fmt.Errorf("delete: %w", err)
 	}
-	err = patiently(func() error {
+	err = retry(func() error {
 		_, err := admin.CreateTopic(ctx, int32(o.partitions), 1, configs, o.topic)
 		return err
 	}, func(err error) bool { return errors.Is(err, kerr.TopicAlreadyExists) }) // the deletion is still in progress
@@ -36,7 +36,7 @@ func runCreate(ctx context.Context, o options) (any, error) {
 		return nil, fmt.Errorf("create: %w", err)
 	}
 	// Kafka's broker learns of a new topic later than its controller.
-	err = patiently(func() error {
+	err = retry(func() error {
 		listed, err := admin.ListTopics(ctx, o.topic)
 		if err != nil {
 			return err
@@ -49,11 +49,11 @@ func runCreate(ctx context.Context, o options) (any, error) {
 	return map[string]any{"topic": o.topic, "partitions": o.partitions}, nil
 }
 
-// patiently retries for about five seconds while the error is transient.
-func patiently(try func() error, passes func(error) bool) error {
+// retry retries for about five seconds while the error is transient.
+func retry(try func() error, isTransient func(error) bool) error {
 	for attempt := 0; ; attempt++ {
 		err := try()
-		if err == nil || !passes(err) || attempt > 50 {
+		if err == nil || !isTransient(err) || attempt > 50 {
 			return err
 		}
 		time.Sleep(100 * time.Millisecond)

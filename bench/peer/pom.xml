@@ -1,5 +1,5 @@
 <?xml version="1.0" encoding="UTF-8"?>
-<!-- Apache Kafka 4.3.1 with its command-line tools: the oracle of test/foreign and the benchmark's peer.
+<!-- Apache Kafka 4.3.1 and its command-line tools, the reference for test/foreign and the benchmarks.
      mvn -q dependency:copy-dependencies -DoutputDirectory=lib -->
 <project xmlns="http://maven.apache.org/POM/4.0.0">
   <modelVersion>4.0.0</modelVersion>

@@ -61,14 +61,14 @@ export class Figures {
   print(): void {
     const columns = [...this.#columns];
     const names = new Set(columns.flatMap(([, rows]) => [...rows.keys()]));
-    const told = (values: readonly number[] | undefined): string =>
+    const format = (values: readonly number[] | undefined): string =>
       values === undefined
         ? ""
         : `${median(values).toFixed(1)} (${Math.min(...values).toFixed(1)})`;
     console.log("milliseconds: median (minimum)");
     console.log(`${"".padEnd(24)}${columns.map(([name]) => name.padStart(16)).join("")}`);
     for (const name of names) {
-      const cells = columns.map(([, rows]) => told(rows.get(name)).padStart(16));
+      const cells = columns.map(([, rows]) => format(rows.get(name)).padStart(16));
       console.log(`${name.padEnd(24)}${cells.join("")}`);
     }
   }

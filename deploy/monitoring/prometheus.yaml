@@ -1,4 +1,4 @@
-# What Prometheus needs to watch three nodes: prometheus --config.file=prometheus.yaml
+# Prometheus configuration for three nodes: prometheus --config.file=prometheus.yaml
 global:
   scrape_interval: 15s
 rule_files: [rules.yaml]

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { existsSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { describe, test } from "node:test";
@@ -13,7 +13,7 @@ import {
   spentCpu,
   spentHeap,
 } from "../../bench/stages/profiles.ts";
-import { placeOf } from "../../bench/stages/rules.ts";
+import { placeOf, rulePaths } from "../../bench/stages/rules.ts";
 import type { StageCosts } from "../../bench/stages/stage-table.ts";
 import { stageTable, stageTimes } from "../../bench/stages/stage-table.ts";
 import { systemCallsByPlace } from "../../bench/stages/system-calls.ts";
@@ -50,6 +50,15 @@ describe("cost by stage", () => {
     );
   });
 
+  test("has rules only for files and folders that exist", () => {
+    const repository = join(import.meta.dirname, "../..");
+    assert.ok(rulePaths.length > 0);
+    assert.deepEqual(
+      rulePaths.filter((path) => !existsSync(join(repository, path))),
+      [],
+    );
+  });
+
   test("distinguishes file writes from socket writes", () => {
     const caller = (functionName: string, url: string) => ({
       frame: frame(functionName, url),
@@ -68,7 +77,7 @@ describe("cost by stage", () => {
 
   test("sums allocations from a heap profile", () => {
     const leaf = {
-      callFrame: frame("take", `${root}/base/buffer-pool.ts`),
+      callFrame: frame("take", "file:///gofka/protocol/src/base/buffer-pool.ts"),
       selfSize: 64,
       children: [],
     };

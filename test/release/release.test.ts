@@ -56,7 +56,7 @@ describe("the version of a release", () => {
       assert.match(versionProblem(next, "0.1.9")!, /does not come after 0\.1\.9/);
     }
     for (const next of ["", "1", "v1.0.0", "1.0", "01.0.0", "1.0.0-beta", "1.0.0\n"]) {
-      assert.match(versionProblem(next, "0.1.9")!, /is no version/);
+      assert.match(versionProblem(next, "0.1.9")!, /is not a valid version/);
     }
   });
 });

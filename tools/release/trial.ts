@@ -31,8 +31,8 @@ export async function tryPackages(packages: Packages, version: string, scratch: 
   run("npm", ["install", "--no-audit", "--no-fund", packages.npm], { cwd: project });
   const bytes = sizeOf(join(project, "node_modules"));
   if (bytes > INSTALLED_BYTES_MAX) throw new Error(`the installed size is ${mebibytes(bytes)}`);
-  const told = run("npx", ["gofka", "--version"], { cwd: project }).trim();
-  if (told !== `gofka ${version}`) throw new Error(`the package reports the wrong version: ${told}`);
+  const reported = run("npx", ["gofka", "--version"], { cwd: project }).trim();
+  if (reported !== `gofka ${version}`) throw new Error(`the package reports the wrong version: ${reported}`);
   loadEntries(project, "gofka");
   const clientProject = join(scratch, "client-project");
   mkdirSync(clientProject);

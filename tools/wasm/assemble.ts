@@ -107,9 +107,9 @@ function code(node: Node, names: readonly string[], labels: readonly string[]): 
     return [blocks[op]!, NO_RESULT, ...all(rest.slice(1), [...labels, wordOf(rest[0])]), END];
   }
   if (op in memory) {
-    const told = typeof rest[0] === "string" ? rest[0].replace("offset=", "") : "0";
+    const offset = typeof rest[0] === "string" ? rest[0].replace("offset=", "") : "0";
     const operands = typeof rest[0] === "string" ? rest.slice(1) : rest;
-    return [...all(operands), ...memory[op]!, 0, ...unsigned(Number(told))];
+    return [...all(operands), ...memory[op]!, 0, ...unsigned(Number(offset))];
   }
   if (op === "v128.xor") return [...all(rest), 0xfd, 81];
   if (op === "i32.const") return [I32_CONST, ...signed(Number(rest[0]) | 0)];

@@ -2,7 +2,7 @@
 (module
   (memory (export "memory") 3)
 
-  ;; XORs five earlier bytes into each byte of [at, end), 16 at a time. They lie at `history` plus
+  ;; XORs five earlier bytes into each byte of [at, end), 16 at a time. They are at `history` plus
   ;; twice the lower exponents of x^209 + x^144 + x^54 + x^39 + x^14 + 1.
   (func (export "fold") (param $at i32) (param $end i32) (param $history i32) (result i32)
     (loop $next

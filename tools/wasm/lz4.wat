@@ -1,13 +1,13 @@
-;; LZ4 blocks and xxHash32 for protocol/src/codec/lz4-memory.ts, where the bytes that `node tools/wasm.ts` makes of
-;; this stand. Input and output lie in one memory, the output last. Both ends of both are checked for
-;; what a block says; copies go in words of 16 bytes and may touch up to 32 bytes behind the end of the
-;; output, which the caller keeps free.
+;; LZ4 block decoding and xxHash32 for protocol/src/codec/lz4-memory.ts. Assemble it with
+;; `node tools/wasm.ts`. Input and output share one memory, with the output last. Every length and
+;; distance in a block is bounds-checked. Copies use 16-byte words and may touch up to 32 bytes past
+;; the end of the output, so the caller must keep those free.
 (module
   (memory (export "memory") 1)
 
-  ;; Decodes the block [at, end) to [out, outEnd); matches may reach back to `window`. Gives the place
-  ;; after the last byte written, -1 for what is no block, -2 when the output does not fit. A block is
-  ;; 4 MiB at most, so that counts stay below 2^31.
+  ;; Decodes the block [at, end) to [out, outEnd); matches may reach back to `window`. Returns the
+  ;; address after the last byte written, -1 for a corrupt block, or -2 if the output doesn't fit.
+  ;; A block is at most 4 MiB, so counts stay below 2^31.
   (func (export "decode")
     (param $at i32) (param $end i32) (param $out i32) (param $outEnd i32) (param $window i32)
     (result i32)
@@ -22,12 +22,12 @@
 
           (local.set $count (i32.shr_u (local.get $token) (i32.const 4)))
           (if (i32.eq (local.get $count) (i32.const 15)) (then
-            (loop $goesOn
+            (loop $extend
               (br_if $corrupt (i32.ge_u (local.get $at) (local.get $end)))
               (local.set $byte (i32.load8_u (local.get $at)))
               (local.set $at (i32.add (local.get $at) (i32.const 1)))
               (local.set $count (i32.add (local.get $count) (local.get $byte)))
-              (br_if $goesOn (i32.eq (local.get $byte) (i32.const 255))))))
+              (br_if $extend (i32.eq (local.get $byte) (i32.const 255))))))
           (br_if $corrupt
             (i32.gt_u (local.get $count) (i32.sub (local.get $end) (local.get $at))))
           (br_if $full
@@ -56,12 +56,12 @@
             (i32.gt_u (local.get $distance) (i32.sub (local.get $out) (local.get $window))))
           (local.set $count (i32.and (local.get $token) (i32.const 15)))
           (if (i32.eq (local.get $count) (i32.const 15)) (then
-            (loop $goesOn
+            (loop $extend
               (br_if $corrupt (i32.ge_u (local.get $at) (local.get $end)))
               (local.set $byte (i32.load8_u (local.get $at)))
               (local.set $at (i32.add (local.get $at) (i32.const 1)))
               (local.set $count (i32.add (local.get $count) (local.get $byte)))
-              (br_if $goesOn (i32.eq (local.get $byte) (i32.const 255))))))
+              (br_if $extend (i32.eq (local.get $byte) (i32.const 255))))))
           (local.set $count (i32.add (local.get $count) (i32.const 4)))
           (br_if $full
             (i32.gt_u (local.get $count) (i32.sub (local.get $outEnd) (local.get $out))))
@@ -81,8 +81,8 @@
                   (br_if $match (i32.lt_u (local.get $to) (local.get $stop)))))))
             (else
               (if (i32.lt_u (local.get $distance) (i32.const 8)) (then
-                ;; Eight bytes one by one; from then on the same pattern stands at a distance of
-                ;; eight or more, the next multiple.
+                ;; Copy eight bytes one at a time. After that, the pattern also repeats at the next
+                ;; multiple of the distance that is at least eight, so word copies are safe.
                 (local.set $stop (i32.add (local.get $to) (i32.const 8)))
                 (loop $bytes
                   (i32.store8 (local.get $to) (i32.load8_u (local.get $from)))

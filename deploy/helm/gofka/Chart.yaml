@@ -1,6 +1,6 @@
 apiVersion: v2
 name: gofka
-description: A cluster of Gofka, a log that speaks Kafka's protocol.
+description: A cluster of Gofka, a Kafka-compatible log.
 type: application
 version: 0.1.0
 appVersion: "0.1.0"

@@ -1,23 +1,23 @@
 image:
-  # Built from deploy/Dockerfile, and pushed to where the cluster pulls from.
+  # Build the image from deploy/Dockerfile and push it to a registry that the cluster can reach.
   repository: gofka
-  # Left out: the chart's appVersion.
+  # Default: the chart's appVersion.
   tag: ""
   pullPolicy: IfNotPresent
 
-# Nodes of the cluster. The first `voters` of them keep the metadata: an odd number, and the same for good.
-# Where one alone does, the others need `gofka.cluster.id` in `settings`.
+# Number of nodes. The first `voters` of them store the metadata. Use an odd number of voters, and
+# don't change it later. With one voter, the other nodes need `gofka.cluster.id` in `settings`.
 replicas: 3
 voters: 3
 
-# More of server.properties, for all nodes.
+# Additional server.properties entries for all nodes.
 settings:
   default.replication.factor: 3
   min.insync.replicas: 2
 
 storage:
   size: 20Gi
-  # Left out: the cluster's default.
+  # Default: the cluster's default storage class.
   className: ""
 
 resources:
@@ -25,7 +25,7 @@ resources:
     cpu: "1"
     memory: 1Gi
 
-# Needs the custom resources of the Prometheus operator.
+# Requires the Prometheus operator's custom resources.
 monitoring:
   podMonitor: false
   rules: false

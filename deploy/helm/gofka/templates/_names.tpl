@@ -7,12 +7,12 @@ app.kubernetes.io/name: gofka
 app.kubernetes.io/instance: {{ .Release.Name }}
 {{- end }}
 
-{{/* Where pod names can be resolved, whether they are ready or not: nodes need one another to become so. */}}
+{{/* The domain that resolves pods even before they're ready, since nodes need each other to become ready. */}}
 {{- define "gofka.domain" -}}
 {{ include "gofka.name" . }}-nodes.{{ .Release.Namespace }}.svc
 {{- end }}
 
-{{/* Every name of the service and of a pod that a scrape may use, and those in the settings. */}}
+{{/* All service and pod names that a scrape may use, plus those in the settings. */}}
 {{- define "gofka.httpNames" -}}
 {{- $service := printf "%s-nodes" (include "gofka.name" .) -}}
 {{- $namespace := printf ".%s" .Release.Namespace -}}
@@ -25,14 +25,14 @@ app.kubernetes.io/instance: {{ .Release.Name }}
 {{ join "," (compact (append $names (get .Values.settings "gofka.http.names"))) }}
 {{- end }}
 
-{{/* Large numbers would be written with an exponent, which no node takes for bytes. */}}
+{{/* Helm prints large numbers in exponent notation, which Gofka rejects. toJson avoids that. */}}
 {{- define "gofka.setting" -}}
 {{ if kindIs "string" . }}{{ . }}{{ else }}{{ toJson . }}{{ end }}
 {{- end }}
 
 {{- define "gofka.voters" -}}
 {{- if gt (int .Values.voters) (int .Values.replicas) -}}
-{{- fail (printf "voters is %v and replicas is %v: voters are the first of the replicas, so set it to as many at most" .Values.voters .Values.replicas) -}}
+{{- fail (printf "voters is %v and replicas is %v: voters can't exceed replicas" .Values.voters .Values.replicas) -}}
 {{- end -}}
 {{- $root := . -}}
 {{- $voters := list -}}

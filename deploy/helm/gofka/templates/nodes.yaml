@@ -6,7 +6,7 @@ metadata:
 spec:
   serviceName: {{ include "gofka.name" . }}-nodes
   replicas: {{ .Values.replicas }}
-  # All at once at first: none is ready before most of them are there. Updates go one by one, each when the last is in sync.
+  # Start all pods at once, because none is ready until a majority is up. Updates still go one pod at a time.
   podManagementPolicy: Parallel
   selector:
     matchLabels: {{- include "gofka.labels" . | nindent 6 }}
@@ -28,7 +28,7 @@ spec:
         - name: gofka
           image: "{{ .Values.image.repository }}:{{ .Values.image.tag | default .Chart.AppVersion }}"
           imagePullPolicy: {{ .Values.image.pullPolicy }}
-          # Whoever comes behind the voters is a broker alone.
+          # Pods after the voters run as brokers only.
           command:
             - sh
             - -c
@@ -49,7 +49,7 @@ spec:
             - { name: kafka, containerPort: 9092 }
             - { name: quorum, containerPort: 19093 }
             - { name: http, containerPort: 9404 }
-          # It answers while it starts, however many logs it has to open.
+          # /health/live responds during startup, however many logs the node has to open.
           startupProbe:
             httpGet: { path: /health/live, port: http }
             periodSeconds: 2

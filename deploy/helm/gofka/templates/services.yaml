@@ -1,4 +1,4 @@
-# Clients begin here, and are told of each node from then on.
+# The bootstrap address. Clients discover the individual nodes through it.
 apiVersion: v1
 kind: Service
 metadata:

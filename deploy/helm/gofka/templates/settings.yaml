@@ -4,7 +4,7 @@ metadata:
   name: {{ include "gofka.name" . }}
   labels: {{- include "gofka.labels" . | nindent 4 }}
 data:
-  # What differs from node to node comes from the environment (nodes.yaml).
+  # Per-node settings come from environment variables (nodes.yaml).
   server.properties: |
     controller.quorum.voters={{ include "gofka.voters" . }}
     listeners=PLAINTEXT://:9092,CONTROLLER://:19093
