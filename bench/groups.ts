@@ -249,9 +249,7 @@ async function replay(): Promise<void> {
     const { min, median, max } = spread(each);
     return `${median.toFixed(0)} (${min.toFixed(0)} .. ${max.toFixed(0)}) ms`;
   });
-  console.log(
-    `${REPLAYED} commits, from restart after kill -9 until offsets can be fetched:`,
-  );
+  console.log(`${REPLAYED} commits, from restart after kill -9 until offsets can be fetched:`);
   console.log(`    ${shown[0]}; extra over an empty node: ${shown[1]}`);
 }
 

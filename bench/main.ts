@@ -54,7 +54,8 @@ const names = given.rows.split(",").flatMap((name) => {
   const found = Object.keys(rows).filter((key) =>
     name.endsWith("*") ? key.startsWith(name.slice(0, -1)) : key === name,
   );
-  if (found.length === 0) throw new Error(`unknown row ${name}; rows: ${Object.keys(rows).join(", ")}`);
+  if (found.length === 0)
+    throw new Error(`unknown row ${name}; rows: ${Object.keys(rows).join(", ")}`);
   return found;
 });
 

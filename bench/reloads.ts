@@ -105,7 +105,8 @@ try {
       const good = newest;
       replace("-----BEGIN CERTIFICATE-----\nnot one\n-----END CERTIFICATE-----\n");
       refused += 1;
-      const rejectionsLogged = (): number => broker.output().split("the old ones stay in use").length - 1;
+      const rejectionsLogged = (): number =>
+        broker.output().split("the old ones stay in use").length - 1;
       while (rejectionsLogged() < refused) await sleep(20);
       if ((await call(securePort)) !== good) failures.push("a bad file changed the certificate");
       continue;
@@ -113,7 +114,8 @@ try {
     renew();
     const fromMs = performance.now();
     while ((await call(securePort)) !== newest) {
-      if (performance.now() - fromMs > RELOAD_TIMEOUT_MS) throw new Error("the node didn't load the new certificate");
+      if (performance.now() - fromMs > RELOAD_TIMEOUT_MS)
+        throw new Error("the node didn't load the new certificate");
       await sleep(20);
     }
     takenMs.push(performance.now() - fromMs);

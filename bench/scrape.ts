@@ -45,7 +45,8 @@ async function measure(partitions: number, scrapes: number): Promise<void> {
     await figures.watch(column, async () => {
       const scraped = await answerOf<Scraped>(scraper, encoding);
       figures.note(column, "scrape time", scraped.ms);
-      if (scraped.collectedMs !== null) figures.note(column, "collection time", scraped.collectedMs);
+      if (scraped.collectedMs !== null)
+        figures.note(column, "collection time", scraped.collectedMs);
       bytes = scraped.bytes;
     });
   };

@@ -88,7 +88,8 @@ export function sideOf(
   started: Broker[],
 ): Side {
   const make = makers[which];
-  if (make === undefined) throw new Error(`unknown side ${which}; use ${Object.keys(makers).join(" or ")}`);
+  if (make === undefined)
+    throw new Error(`unknown side ${which}; use ${Object.keys(makers).join(" or ")}`);
   const side = make(label, options);
   return {
     ...side,

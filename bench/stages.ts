@@ -221,7 +221,8 @@ async function stagesOf(name: string, what: Load): Promise<string> {
 const texts: string[] = [];
 for (const name of given.loads?.split(",") ?? Object.keys(loads)) {
   const what = loads[name];
-  if (what === undefined) throw new Error(`unknown load ${name}; loads: ${Object.keys(loads).join(", ")}`);
+  if (what === undefined)
+    throw new Error(`unknown load ${name}; loads: ${Object.keys(loads).join(", ")}`);
   texts.push(await stagesOf(name, what));
 }
 if (given.json !== undefined) writeFileSync(given.json, `${JSON.stringify(times, null, 2)}\n`);

@@ -131,7 +131,8 @@ try {
   for (const side of sides) await rows["produce"]!.measure(side);
   for (const name of given.rows.split(",")) {
     const row = rows[name];
-    if (row === undefined) throw new Error(`unknown row ${name}; rows: ${Object.keys(rows).join(", ")}`);
+    if (row === undefined)
+      throw new Error(`unknown row ${name}; rows: ${Object.keys(rows).join(", ")}`);
     for (const side of sides) await row.prepare?.(side);
     const pairs: Pair[] = [];
     for (let i = 0; i < Number(given.pairs); i++) {

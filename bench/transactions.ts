@@ -125,7 +125,8 @@ async function leaveDecisionsInPageCache({ bootstrap }: Broker): Promise<void> {
   const { responses } = await connection.ask(alterConfigs, body);
   connection.close();
   const refused = responses.find(({ errorCode }) => errorCode !== ErrorCode.NONE);
-  if (refused !== undefined) throw new Error(`failed to set the flush policy: ${refused.errorMessage}`);
+  if (refused !== undefined)
+    throw new Error(`failed to set the flush policy: ${refused.errorMessage}`);
 }
 
 async function inPairs(chosen: readonly Row[]): Promise<void> {

@@ -62,7 +62,8 @@ export function gatherDeclarations(entry: string): string {
 }
 
 function readSource(file: string): Source {
-  if (!file.endsWith(".d.ts")) throw new Error(`the package's exports depend on types from ${file}`);
+  if (!file.endsWith(".d.ts"))
+    throw new Error(`the package's exports depend on types from ${file}`);
   const declarations = new Map<string, Declaration>();
   const imports = new Map<string, readonly [string, string]>();
   const exported: string[] = [];

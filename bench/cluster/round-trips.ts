@@ -49,7 +49,8 @@ export async function roundTrips(count: number, inFlight: number): Promise<Round
       for (let i = 0; i < inFlight; i++) send();
     },
     message: (bytes) => {
-      if (!decodePeerMessage(bytes).ok) return reject(new Error("failed to decode the echoed message"));
+      if (!decodePeerMessage(bytes).ok)
+        return reject(new Error("failed to decode the echoed message"));
       // Replies arrive in order.
       const tookMs = performance.now() - sentAt[answered++]!;
       if (answered === WARM) warmAt = performance.now();

@@ -97,8 +97,6 @@ for (let round = 0; round < Number(given.rounds); round++) {
   }
   started.push(output("node", [join(here, "start.ts")]) as Started);
 }
-console.log(
-  "CPU microseconds per call: median (min .. max), calls per second, bytes allocated",
-);
+console.log("CPU microseconds per call: median (min .. max), calls per second, bytes allocated");
 for (const row of Object.keys(rows) as RowName[]) printRow(row);
 printStart(started);

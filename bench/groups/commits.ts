@@ -85,7 +85,8 @@ export async function commitsPerSecond(
       let count = 0;
       for (; performance.now() < untilMs; count++) {
         const errorCode = await commit(connection, groupIds[i]!, topic, [i % 6], count);
-        if (errorCode !== ErrorCode.NONE) throw new Error(`commit failed with error code ${errorCode}`);
+        if (errorCode !== ErrorCode.NONE)
+          throw new Error(`commit failed with error code ${errorCode}`);
       }
       return count;
     }),

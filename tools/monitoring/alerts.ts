@@ -94,8 +94,7 @@ export const alerts: readonly Alert[] = [
     for: "0m",
     expr: "max by (job) (increase(kafka_controller_controllerstats_uncleanleaderelections_total[10m])) > 0",
     summary: "An out-of-sync replica was elected partition leader",
-    whatToDo:
-      "Acknowledged records may have been lost. The controller's log names the partition.",
+    whatToDo: "Acknowledged records may have been lost. The controller's log names the partition.",
   },
   {
     name: "GofkaGroupFallsBehind",

@@ -42,7 +42,8 @@ export const places: readonly Place[] = [
 /** Returns the reason why `next` can't follow `current`, or undefined if it can. */
 export function versionProblem(next: string, current: string): string | undefined {
   const parts = numbers(next);
-  if (parts === undefined) return `"${next}" is not a valid version; use three numbers, as in 1.2.3`;
+  if (parts === undefined)
+    return `"${next}" is not a valid version; use three numbers, as in 1.2.3`;
   const before = numbers(current)!;
   const at = parts.findIndex((part, index) => part !== before[index]);
   if (at < 0 || parts[at]! < before[at]!) return `${next} does not come after ${current}`;

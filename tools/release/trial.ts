@@ -32,7 +32,8 @@ export async function tryPackages(packages: Packages, version: string, scratch: 
   const bytes = sizeOf(join(project, "node_modules"));
   if (bytes > INSTALLED_BYTES_MAX) throw new Error(`the installed size is ${mebibytes(bytes)}`);
   const reported = run("npx", ["gofka", "--version"], { cwd: project }).trim();
-  if (reported !== `gofka ${version}`) throw new Error(`the package reports the wrong version: ${reported}`);
+  if (reported !== `gofka ${version}`)
+    throw new Error(`the package reports the wrong version: ${reported}`);
   loadEntries(project, "gofka");
   const clientProject = join(scratch, "client-project");
   mkdirSync(clientProject);
