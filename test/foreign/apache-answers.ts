@@ -1,4 +1,4 @@
-// What must differ in the answers of Apache's tools, made alike.
+// Normalizes the parts of the Apache tools' output that differ from run to run.
 
 type LogDirs = {
   readonly brokers: readonly {
@@ -6,7 +6,7 @@ type LogDirs = {
   }[];
 };
 
-/** Which partition comes first says nothing. */
+/** Sorts the partitions, because their order is unspecified. */
 export function sortedLogDirs(text: string): string {
   const json = /^\{.*\}$/m.exec(text)?.[0];
   if (json === undefined) return text;

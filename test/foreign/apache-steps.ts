@@ -1,5 +1,5 @@
-// What each of Apache Kafka's command-line tools is asked to do, as data: apache-tools.ts runs every
-// step against two brokers and compares the answers.
+// Invocations of Apache Kafka's command-line tools. apache-tools.ts runs each step against two
+// brokers and compares the output.
 
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
@@ -48,7 +48,7 @@ const making: readonly Step[] = [
     expect: /Created topic/,
   }),
   topics("create again", ["--create", ...ofTopic], { expect: /already exists/ }),
-  topics("create if not there", ["--create", "--if-not-exists", ...ofTopic]),
+  topics("create with --if-not-exists", ["--create", "--if-not-exists", ...ofTopic]),
   topics("a bad name", ["--create", "--topic", "bad/name"], { expect: /bad\/name/ }),
   topics("too many replicas", ["--create", "--topic", "rf", "--replication-factor", "3"], {
     expect: /[Rr]eplication/,
@@ -81,27 +81,27 @@ const making: readonly Step[] = [
     expect: /600000/,
     anyOrder: true,
   }),
-  topics("describe one that is not there", ["--describe", "--topic", "absent"], {
+  topics("describe a missing topic", ["--describe", "--topic", "absent"], {
     expect: /absent/,
   }),
   topics("list", ["--list"], { expect: /placed/, anyOrder: true }),
   topics("more partitions", ["--alter", ...ofTopic, "--partitions", "5"]),
   topics("fewer partitions", ["--alter", ...ofTopic, "--partitions", "2"], { expect: /5/ }),
-  topics("describe after that", ["--describe", ...ofTopic], { expect: /PartitionCount: 5/ }),
+  topics("describe after adding partitions", ["--describe", ...ofTopic], { expect: /PartitionCount: 5/ }),
 ];
 
 const keys = (...names: readonly string[]): RegExp =>
   new RegExp(`^ {2}(?:${names.join("|").replaceAll(".", "\\.")})=`);
 const ofBrokers = [
   { line: /^ {2}gofka\./, reason: "Gofka's own keys" },
-  { line: keys("queued.max.request.bytes"), reason: "bounded by default in Gofka" },
+  { line: keys("queued.max.request.bytes"), reason: "Gofka has a limit by default" },
   {
     line: keys("socket.listen.backlog.size"),
-    reason: "no thread of Gofka's does nothing but accept",
+    reason: "Gofka has no dedicated acceptor thread",
   },
   {
     line: keys("log.dirs", "log.dir", "listeners", "advertised.listeners", "node.id", "broker.id"),
-    reason: "the two brokers' own places and names",
+    reason: "each broker has its own paths, addresses and id",
   },
   {
     line: keys(
@@ -110,7 +110,7 @@ const ofBrokers = [
       "controller.quorum.bootstrap.servers",
       "listener.security.protocol.map",
     ),
-    reason: "the peer's controller needs a listener of its own",
+    reason: "Kafka's controller needs its own listener",
   },
   {
     line: keys(
@@ -125,7 +125,7 @@ const ofBrokers = [
       "default.replication.factor",
       "num.partitions",
     ),
-    reason: "set in the peer's file to make one node enough",
+    reason: "set in Kafka's properties so that it runs on a single node",
   },
 ];
 
@@ -134,26 +134,26 @@ const configuring: readonly Step[] = [
     expect: /retention\.ms=604800000/,
     exceptions: [{ line: /^ {2}gofka\./, reason: "Gofka's own keys" }],
   }),
-  configs("set two", [
+  configs("set two configs", [
     ...configOfTopic,
     "--alter",
     "--add-config",
     "retention.ms=60000,max.message.bytes=2000000",
   ]),
-  configs("describe what is set", [...configOfTopic, "--describe"], { expect: /60000/ }),
+  configs("describe the overrides", [...configOfTopic, "--describe"], { expect: /60000/ }),
   configs("append to a list", [
     ...configOfTopic,
     "--alter",
     "--add-config",
     "cleanup.policy=[compact,delete]",
   ]),
-  configs("delete two", [
+  configs("delete two configs", [
     ...configOfTopic,
     "--alter",
     "--delete-config",
     "retention.ms,cleanup.policy",
   ]),
-  configs("describe what is left", [...configOfTopic, "--describe"], { expect: /2000000/ }),
+  configs("describe the remaining overrides", [...configOfTopic, "--describe"], { expect: /2000000/ }),
   configs("a bad value", [...configOfTopic, "--alter", "--add-config", "retention.ms=-7"], {
     expect: /-7/,
   }),
@@ -173,16 +173,16 @@ const configuring: readonly Step[] = [
     expect: /log\.retention\.hours=168/,
     exceptions: ofBrokers,
   }),
-  configs("set one of the broker", [
+  configs("set a broker config", [
     ...configOfBroker,
     "--alter",
     "--add-config",
     "message.max.bytes=1500000",
   ]),
-  configs("describe the broker's dynamic ones", [...configOfBroker, "--describe"], {
+  configs("describe the broker's dynamic configs", [...configOfBroker, "--describe"], {
     expect: /message\.max\.bytes=1500000/,
   }),
-  configs("set a default of all brokers", [
+  configs("set a cluster-wide default", [
     "--entity-type",
     "brokers",
     "--entity-default",
@@ -193,13 +193,13 @@ const configuring: readonly Step[] = [
   configs("describe the defaults", ["--entity-type", "brokers", "--entity-default", "--describe"], {
     expect: /7200000/,
   }),
-  configs("a key that only a restart can change", [
+  configs("set a config that requires a restart", [
     ...configOfBroker,
     "--alter",
     "--add-config",
     "num.partitions=7",
   ]),
-  configs("delete the broker's", [
+  configs("delete a broker config", [
     ...configOfBroker,
     "--alter",
     "--delete-config",
@@ -216,7 +216,7 @@ const reading: readonly Step[] = [
     words: (broker) => [...server(broker), ...ofTopic],
     input: values,
   },
-  topics("a topic of one partition", ["--create", "--topic", "one", "--partitions", "1"]),
+  topics("create a topic with one partition", ["--create", "--topic", "one", "--partitions", "1"]),
   {
     name: "ConsoleProducer with keys, to one partition",
     main: `${tools}.ConsoleProducer`,
@@ -277,15 +277,15 @@ const reading: readonly Step[] = [
   },
   offsets("latest", ["--topic-partitions", "one:0"], { expect: /one:0:4/ }),
   offsets("earliest", ["--topic-partitions", "one:0", "--time", "earliest"], { expect: /one:0:0/ }),
-  // Which of four records is the newest depends on the milliseconds in which they were sent.
+  // The record with the largest timestamp varies, because several can share a millisecond.
   offsets("max timestamp", ["--topic-partitions", "one:0", "--time", "max-timestamp"], {
     normalise: (text) => text.replaceAll(/^(one:0:)[0-3]$/gm, "$1N"),
   }),
   offsets("earliest local", ["--topic-partitions", "one:0", "--time", "earliest-local"]),
   offsets("latest tiered", ["--topic-partitions", "one:0", "--time", "latest-tiered"]),
   offsets("by time", ["--topic-partitions", "one:0", "--time", "1"], { expect: /one:0:0/ }),
-  offsets("far ahead", ["--topic-partitions", "one:0", "--time", "99999999999999"]),
-  offsets("of all topics", [], {
+  offsets("a time in the future", ["--topic-partitions", "one:0", "--time", "99999999999999"]),
+  offsets("all topics", [], {
     normalise: (text) => text.replaceAll(/^(tools-topic:\d:)\d/gm, "$1N"),
   }),
 ];
@@ -303,7 +303,7 @@ const removing: readonly Step[] = [
     words: (broker) => [...server(broker), "--offset-json-file", oneDeletion(3)],
     expect: /low_watermark: 3/,
   },
-  offsets("earliest after that", ["--topic-partitions", "one:0", "--time", "earliest"], {
+  offsets("earliest after deleting records", ["--topic-partitions", "one:0", "--time", "earliest"], {
     expect: /one:0:3/,
   }),
   {
@@ -316,13 +316,13 @@ const removing: readonly Step[] = [
     name: "LogDirsCommand",
     main: `${tools}.LogDirsCommand`,
     words: (broker) => [...server(broker), "--describe", "--topic-list", "one,placed"],
-    // How long the producer paused between records shows in their varints, and so in the size.
+    // Timestamp deltas are varints, so the size depends on the producer's pauses between records.
     normalise: (text) => sortedLogDirs(text).replaceAll(/"size":[1-9]\d*/g, '"size":SOME'),
     expect: /"logDir"/,
   },
   topics("delete", ["--delete", ...ofTopic]),
-  topics("delete one that is not there", ["--delete", "--topic", "absent"], { expect: /absent/ }),
-  topics("list after that", ["--list"], { expect: /placed/, anyOrder: true }),
+  topics("delete a missing topic", ["--delete", "--topic", "absent"], { expect: /absent/ }),
+  topics("list after deleting", ["--list"], { expect: /placed/, anyOrder: true }),
 ];
 
 function oneDeletion(offset: number): string {
@@ -359,12 +359,12 @@ const loading: readonly Step[] = [
     anyOrder: true,
     expect: /"acked":2000/,
   },
-  offsets("of what was loaded", ["--topic", "performance-.*|verifiable"], {
+  offsets("after the load tests", ["--topic", "performance-.*|verifiable"], {
     expect: /performance-all:0:40000/,
   }),
 ];
 
-/** In an order that matters: later ones look at what earlier ones made. */
+/** Order matters: later steps use what earlier steps created. */
 export const steps: readonly Step[] = [
   ...making,
   ...configuring,

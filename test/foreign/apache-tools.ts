@@ -1,5 +1,5 @@
-// Apache Kafka's own command-line tools, each run against Gofka and against real Kafka 4.3.1; the
-// answers must be the same. `--left kafka` compares Kafka with itself, which qualifies the steps.
+// Runs Apache Kafka's command-line tools against Gofka and Kafka 4.3.1 and requires the same
+// output. `--left kafka` compares Kafka with itself, to validate the steps.
 //
 //   node test/foreign/apache-tools.ts [--left gofka|kafka] [--only WORD] [--show]
 
@@ -21,7 +21,7 @@ const { values: given } = parseArgs({
   },
 });
 
-/** The advertised ranges of the APIs that are served must be Kafka's; the others may be missing. */
+/** Supported APIs must advertise the same version ranges as Kafka. Others may be missing. */
 async function apiVersions(checks: Checks, brokers: readonly [Broker, Broker]): Promise<void> {
   await checks.check("BrokerApiVersionsCommand", async () => {
     const tables = [];
@@ -44,13 +44,13 @@ async function apiVersions(checks: Checks, brokers: readonly [Broker, Broker]): 
         !servedApis.includes(api) && range !== "UNSUPPORTED" && brokers[0].name === "gofka",
     );
     if (extra.length > 0)
-      throw new Error(`advertised, yet not in served-apis.ts: ${extra.join(" ")}`);
-    return `${servedApis.length} served APIs alike`;
+      throw new Error(`advertised but missing from served-apis.ts: ${extra.join(" ")}`);
+    return `${servedApis.length} supported APIs match`;
   });
 }
 
-// A controller with eligible leader replicas writes a min.insync.replicas of its own into what topics
-// are told to be configured with.
+// With eligible leader replicas enabled, Kafka's controller sets a cluster-wide
+// min.insync.replicas, which shows up in every topic's configs.
 const withoutElr = ["eligible.leader.replicas.version=0"];
 const checks = new Checks();
 const settings = { "node.id": "1" };

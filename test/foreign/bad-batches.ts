@@ -1,5 +1,5 @@
-// Produce requests whose records are wrong, or seldom seen, each with the error that real Kafka 4.3.1
-// answers. After an error the partition must be left as it was.
+// Produce requests with invalid or unusual records, each with the error that Kafka 4.3.1 returns. A
+// rejected request must leave the partition unchanged.
 
 import assert from "node:assert/strict";
 import { setTimeout as sleep } from "node:timers/promises";
@@ -45,7 +45,7 @@ function goodBatch(options: Options = {}): Uint8Array<ArrayBuffer> {
   return buildBatch(values, options);
 }
 
-/** A good batch, changed; with `fresh`, its checksum is made right again. */
+/** Applies `change` to a valid batch. With "fresh", the checksum is then recomputed. */
 function changed(
   change: (batch: Uint8Array<ArrayBuffer>) => void,
   fresh: "fresh" | "stale",
@@ -72,7 +72,7 @@ function oldMessages(magic: 0 | 1): Uint8Array {
   return Uint8Array.from(Buffer.concat([head, message]));
 }
 
-/** A good batch whose records are compressed in two parts, one behind the other. */
+/** A valid batch whose records are compressed as two concatenated parts. */
 function inTwoParts(codec: "gzip" | "zstd"): Uint8Array {
   const plain = goodBatch();
   const halfway = recordsAt + 10;
@@ -88,7 +88,7 @@ function inTwoParts(codec: "gzip" | "zstd"): Uint8Array {
 type BatchCase = {
   readonly name: string;
   readonly records: Uint8Array;
-  /** Kafka's; then what is better and just as safe. */
+  /** Acceptable errors: Kafka's first, then more precise ones that are equally safe. */
   readonly errors: readonly Code[];
 };
 
@@ -111,17 +111,17 @@ const cases: readonly BatchCase[] = [
     errors: [ErrorCode.CORRUPT_MESSAGE, ErrorCode.INVALID_RECORD],
   },
   {
-    name: "a count that lies, too many",
+    name: "a record count that is too high",
     records: changed((batch) => writeInt32(batch, recordCountAt, 4), "fresh"),
     errors: [ErrorCode.INVALID_RECORD],
   },
   {
-    name: "a count that lies, too few",
+    name: "a record count that is too low",
     records: changed((batch) => writeInt32(batch, recordCountAt, 2), "fresh"),
     errors: [ErrorCode.INVALID_RECORD],
   },
   {
-    name: "a count and a last offset that lie alike",
+    name: "a record count and last offset delta that are both too high",
     records: changed((batch) => {
       writeInt32(batch, recordCountAt, 5);
       writeInt32(batch, lastOffsetDeltaAt, 4);
@@ -157,7 +157,7 @@ const cases: readonly BatchCase[] = [
     errors: [ErrorCode.CORRUPT_MESSAGE, ErrorCode.INVALID_RECORD],
   },
   {
-    name: "bytes that are no gzip",
+    name: "invalid gzip data",
     records: changed((batch) => writeInt16(batch, attributesAt, 1), "fresh"),
     errors: [ErrorCode.UNKNOWN_SERVER_ERROR, ErrorCode.CORRUPT_MESSAGE, ErrorCode.INVALID_RECORD],
   },
@@ -167,7 +167,7 @@ const cases: readonly BatchCase[] = [
     errors: [ErrorCode.UNKNOWN_SERVER_ERROR, ErrorCode.UNSUPPORTED_COMPRESSION_TYPE],
   },
   {
-    name: "a control batch of a client",
+    name: "a control batch from a client",
     records: goodBatch({ control: true }),
     errors: [ErrorCode.INVALID_RECORD],
   },
@@ -182,12 +182,12 @@ const cases: readonly BatchCase[] = [
     errors: [ErrorCode.NONE, ErrorCode.INVALID_RECORD],
   },
   {
-    name: "records in two frames of zstd",
+    name: "records in two zstd frames",
     records: inTwoParts("zstd"),
     errors: [ErrorCode.NONE],
   },
-  { name: "records in two members of gzip", records: inTwoParts("gzip"), errors: [ErrorCode.NONE] },
-  { name: "no bytes at all", records: new Uint8Array(0), errors: [ErrorCode.INVALID_RECORD] },
+  { name: "records in two gzip members", records: inTwoParts("gzip"), errors: [ErrorCode.NONE] },
+  { name: "an empty records field", records: new Uint8Array(0), errors: [ErrorCode.INVALID_RECORD] },
   { name: "seven bytes", records: new Uint8Array(7), errors: [ErrorCode.INVALID_RECORD] },
   {
     name: "a batch above max.message.bytes",
@@ -229,7 +229,7 @@ export async function badBatches(checks: Checks, bootstrap: string): Promise<voi
   ];
   const pair = { request: CreateTopicsRequest, response: CreateTopicsResponse };
   await first.ask(pair, 5, { topics, timeoutMs: 10_000, validateOnly: false });
-  // A new topic may take a moment to be led.
+  // A new topic may take a moment to get a leader.
   while ((await endOf(first, topic)) < 0) await sleep(20);
   for (const { name, records, errors } of cases) {
     const end = await endOf(first, topic);
@@ -237,10 +237,10 @@ export async function badBatches(checks: Checks, bootstrap: string): Promise<voi
       const connection = await RawConnection.open(bootstrap);
       const answer = await produce(connection, topic, records);
       connection.end();
-      assert.ok(errors.includes(answer.errorCode), `answered ${nameOf(answer.errorCode)}`);
+      assert.ok(errors.includes(answer.errorCode), `returned ${nameOf(answer.errorCode)}`);
       const taken = answer.errorCode === ErrorCode.NONE ? 3 : 0;
-      assert.equal(await endOf(first, topic), end + taken, "the end of the log");
-      // What comes after must find the partition as it was.
+      assert.equal(await endOf(first, topic), end + taken, "wrong log end offset");
+      // The next valid batch must be appended at the expected offset.
       const good = await produce(first, topic, goodBatch());
       assert.equal(nameOf(good.errorCode), "NONE");
       assert.equal(good.baseOffset, end + taken);

@@ -1,5 +1,5 @@
-// What a network may send that is no Kafka request, or a wrong one: each closes at most its own
-// connection or gets Kafka's error code, the node stays up and serves the others, nothing is lost.
+// Sends malformed requests and non-Kafka traffic. Each case either gets Kafka's error code or
+// closes its own connection. The node must keep serving other clients and lose no data.
 //
 //   node test/foreign/bad-input.ts [--against gofka|kafka]
 
@@ -17,7 +17,7 @@ import { isHealthy, RawConnection } from "./raw-connection.ts";
 const bytes = (hex: string): Uint8Array => Uint8Array.from(Buffer.from(hex, "hex"));
 const text = (value: string): Uint8Array => Uint8Array.from(Buffer.from(value));
 
-/** A frame around a body, its length as it should be. */
+/** Prefixes `body` with its correct length. */
 function framed(body: Uint8Array): Uint8Array {
   const length = Buffer.alloc(4);
   length.writeInt32BE(body.length);
@@ -40,7 +40,7 @@ const wireCases: readonly WireCase[] = [
   { name: "a frame of length -2^31", send: bytes("80000000"), hears: "closed" },
   { name: "a frame of length 0", send: bytes("00000000"), hears: "closed" },
   { name: "a frame of length 3", send: bytes("00000003001200"), hears: "closed" },
-  { name: "a header cut short", send: framed(bytes("0012000000")), hears: "closed" },
+  { name: "a truncated header", send: framed(bytes("0012000000")), hears: "closed" },
   { name: "garbage", send: Uint8Array.from(randomBytes(4_096)).fill(0xfe, 0, 1), hears: "closed" },
   {
     name: "HTTP",
@@ -69,15 +69,15 @@ const wireCases: readonly WireCase[] = [
     send: framed(bytes("0003000100000005750072")),
     hears: "closed",
   },
-  { name: "a body cut short", send: framed(bytes(`${metadataHead}0000`)), hears: "closed" },
+  { name: "a truncated body", send: framed(bytes(`${metadataHead}0000`)), hears: "closed" },
   {
-    name: "an array of 2^31-1",
+    name: "an array of length 2^31-1",
     send: framed(bytes(`${metadataHead}7fffffff`)),
     hears: "closed",
   },
   {
-    // Kafka takes every negative length for null.
-    name: "an array of -2",
+    // Kafka treats any negative length as null.
+    name: "an array of length -2",
     send: framed(bytes(`${metadataHead}fffffffe`)),
     hears: "either",
   },
@@ -87,12 +87,12 @@ const wireCases: readonly WireCase[] = [
     hears: "closed",
   },
   {
-    name: "a varint without an end",
+    name: "an unterminated varint",
     send: framed(bytes("000300090000000500027261ffffffffffffffffffff")),
     hears: "closed",
   },
   {
-    name: "a compact array of 2^32-1",
+    name: "a compact array of length 2^32-1",
     send: framed(bytes("00030009000000050002726100ffffffff0f")),
     hears: "closed",
   },
@@ -112,7 +112,7 @@ async function wire(checks: Checks, bootstrap: string): Promise<void> {
       await isHealthy(healthy);
     });
   }
-  await checks.check("bytes one by one", async () => {
+  await checks.check("answers a request that arrives one byte at a time", async () => {
     const connection = await RawConnection.open(bootstrap);
     const frame = connection.frameOf(MetadataRequest, 9, { topics: [] });
     for (const byte of frame) {
@@ -122,7 +122,7 @@ async function wire(checks: Checks, bootstrap: string): Promise<void> {
     assert.equal(typeof (await connection.hear()), "object");
     connection.end();
   });
-  await checks.check("a thousand requests in one go are answered in order", async () => {
+  await checks.check("answers 1,000 pipelined requests in order", async () => {
     const connection = await RawConnection.open(bootstrap);
     const frames = Array.from({ length: 1_000 }, () =>
       connection.frameOf(MetadataRequest, 9, { topics: [] }),
@@ -130,7 +130,7 @@ async function wire(checks: Checks, bootstrap: string): Promise<void> {
     connection.send(Uint8Array.from(Buffer.concat(frames)));
     for (let number = 1; number <= frames.length; number++) {
       const heard = await connection.hear();
-      assert.ok(typeof heard !== "string", `${String(heard)} after ${number - 1} answers`);
+      assert.ok(typeof heard !== "string", `${String(heard)} after ${number - 1} responses`);
       assert.equal(Buffer.from(heard).readInt32BE(0), number);
     }
     connection.end();
@@ -138,9 +138,9 @@ async function wire(checks: Checks, bootstrap: string): Promise<void> {
   healthy.end();
 }
 
-/** Half a frame, then nothing: the connection goes with the idle ones, and nobody else suffers. */
+/** A connection that stalls mid-frame is closed by the idle timeout and doesn't affect others. */
 async function silence(checks: Checks, bootstrap: string): Promise<void> {
-  await checks.check("half a frame, then silence", async () => {
+  await checks.check("closes a connection that stalls mid-frame", async () => {
     const connection = await RawConnection.open(bootstrap);
     connection.send(bytes("000003e800000009"));
     const other = await RawConnection.open(bootstrap);
@@ -169,9 +169,9 @@ async function idleConnections(
     const after = broker?.usage().residentMiB ?? 0;
     for (const connection of idle) connection.end();
     other.end();
-    assert.ok(answerMs < 50, `an answer took ${answerMs} ms`);
+    assert.ok(answerMs < 50, `a response took ${answerMs} ms`);
     assert.ok(after - before < 250, `memory grew by ${after - before} MiB`);
-    return `${answerMs.toFixed(1)} ms an answer, ${(after - before).toFixed(0)} MiB more`;
+    return `${answerMs.toFixed(1)} ms per response, memory +${(after - before).toFixed(0)} MiB`;
   });
 }
 
@@ -190,7 +190,7 @@ await against(
     await silence(checks, bootstrap);
     await idleConnections(checks, bootstrap, broker);
 
-    await checks.check("what was there before is there still", async () => {
+    await checks.check("keeps the records that were written earlier", async () => {
       const consumed = await load("consume", bootstrap, { topic });
       assert.equal(consumed.records, 20_000);
     });

@@ -1,9 +1,9 @@
-// Clients that never get in: handshakes that are begun and not ended, logins that are not, and wrong passwords in
-// thousands. Those who are in notice nothing, and the node keeps its memory.
+// Opens thousands of connections that never authenticate: unfinished TLS handshakes, missing logins
+// and wrong passwords. Other clients must be unaffected, and the node's memory must stay bounded.
 //
 //   npm run build && node test/foreign/bad-logins.ts [--only WORD]
 //
-// Held against Gofka alone: Kafka has no bound on any of it.
+// Runs against Gofka only, because Kafka limits none of this.
 
 import assert from "node:assert/strict";
 import { createConnection } from "node:net";
@@ -50,11 +50,11 @@ function userText(name: string, password: string): string {
   });
 }
 
-/** From many addresses, of which Linux has sixteen million for itself; undefined: it was refused. */
+/** Connects from one of 50 loopback addresses (Linux). Returns undefined if refused. */
 function open(port: number, number: number): Promise<Socket | undefined> {
   const localAddress = `127.0.${1 + (number % 50)}.1`;
   const socket = createConnection({ host: "127.0.0.1", port, localAddress });
-  // What is not read keeps it from hearing that it was closed.
+  // A socket with unread data never emits "close".
   socket.on("error", () => {}).resume();
   return new Promise((resolve) => {
     socket.once("connect", () => resolve(socket));
@@ -62,7 +62,7 @@ function open(port: number, number: number): Promise<Socket | undefined> {
   });
 }
 
-/** How long questions of somebody who is in take meanwhile, in ms. */
+/** Returns the sorted request latencies, in ms, of a healthy client until `until` settles. */
 async function watch(port: number, until: Promise<unknown>): Promise<number[]> {
   const inside = await RawConnection.open(`127.0.0.1:${port}`);
   const taken: number[] = [];
@@ -83,7 +83,7 @@ const quantile = (sorted: readonly number[], share: number): string =>
 
 type Ports = { readonly plain: number; readonly tls: number; readonly login: number };
 
-/** Each says what it is told to and no more. */
+/** Opens `count` connections that each send `first` and then stall. */
 async function halfOpen(
   broker: Broker,
   { plain }: Ports,
@@ -111,12 +111,12 @@ async function halfOpen(
   })();
   const [taken, { more, atOnce, left }] = [await watch(plain, opening), await opening];
   for (const socket of sockets) socket.destroy();
-  assert.equal(left, 0, `${left} are there after ${2 * LOGIN_MS} ms`);
+  assert.equal(left, 0, `${left} connections are still open after ${2 * LOGIN_MS} ms`);
   assert.ok(more < MORE_MIB_MAX, `memory grew by ${more} MiB`);
-  return `${atOnce} at once, ${more.toFixed(0)} MiB more, all gone; p99 of others ${quantile(taken, 0.99)} ms`;
+  return `${atOnce} open at once, memory +${more.toFixed(0)} MiB, all closed; other clients' p99 ${quantile(taken, 0.99)} ms`;
 }
 
-/** For ten seconds as many as go, at most a thousand a second. */
+/** Sends wrong passwords for 10 seconds, at most 1,000 per second. */
 async function guesses(broker: Broker, { plain, login }: Ports): Promise<string> {
   const before = broker.usage();
   const script = join(import.meta.dirname, "logins/guesses.ts");
@@ -126,17 +126,17 @@ async function guesses(broker: Broker, { plain, login }: Ports): Promise<string>
   const { refused, failed, seconds, cpuSeconds } = JSON.parse(said) as Guessed;
   const after = broker.usage();
   const more = after.residentMiB - before.residentMiB;
-  assert.equal(failed, 0, `${failed} were not told that they are wrong`);
+  assert.equal(failed, 0, `${failed} attempts ended without an authentication error`);
   assert.ok(more < MORE_MIB_MAX, `memory grew by ${more} MiB`);
   const cpuOfNode = after.cpuSeconds - before.cpuSeconds;
   return (
-    `${Math.round(refused / seconds)}/s refused, ${((1_000 * cpuOfNode) / refused).toFixed(2)} ms of CPU each; ` +
-    `the node took ${(cpuOfNode / seconds).toFixed(2)} cores, the guessers ${(cpuSeconds / seconds).toFixed(2)}; ` +
-    `${more.toFixed(0)} MiB more; others: median ${quantile(taken, 0.5)} ms, p99 ${quantile(taken, 0.99)} ms`
+    `${Math.round(refused / seconds)}/s rejected, ${((1_000 * cpuOfNode) / refused).toFixed(2)} ms of CPU each; ` +
+    `the node used ${(cpuOfNode / seconds).toFixed(2)} cores, the clients ${(cpuSeconds / seconds).toFixed(2)}; ` +
+    `memory +${more.toFixed(0)} MiB; other clients: median ${quantile(taken, 0.5)} ms, p99 ${quantile(taken, 0.99)} ms`
   );
 }
 
-/** A client's hello of TLS 1.3, as far as `bytes`. */
+/** Returns the first `bytes` bytes of a TLS 1.3 ClientHello. */
 async function helloOf(bytes: number): Promise<Uint8Array> {
   const port = await freePort();
   const { createServer } = await import("node:net");
@@ -184,10 +184,10 @@ try {
   const nothing = new Uint8Array(0);
   const tls = (first: Uint8Array, count?: number) => () =>
     halfOpen(broker, ports, ports.tls, first, count);
-  await check("10,000 connections that say nothing where TLS is spoken", tls(nothing));
-  await check("10,000 handshakes that are cut off", tls(hello.subarray(0, 100)));
-  await check("2,000 handshakes that are begun twice", tls(Buffer.concat([hello, hello]), 2_000));
-  await check("10,000 connections that do not log in", () =>
+  await check("10,000 silent connections to a TLS listener", tls(nothing));
+  await check("10,000 truncated handshakes", tls(hello.subarray(0, 100)));
+  await check("2,000 handshakes that send ClientHello twice", tls(Buffer.concat([hello, hello]), 2_000));
+  await check("10,000 connections that never log in", () =>
     halfOpen(broker, ports, ports.login, nothing),
   );
   await check("wrong passwords, up to 1,000 a second", () => guesses(broker, ports));

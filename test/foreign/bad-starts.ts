@@ -1,6 +1,6 @@
-// What keeps a node from starting, or a disk from holding: a port in use, a locked, foreign or
-// unreadable data directory, wrong settings, a damaged segment, a full disk. Each gets one clear line
-// and loses nothing that was acked.
+// Start-up and disk failures: a port in use, a data directory that is locked, unreadable or another
+// node's, invalid settings, a corrupt segment, a full disk. Each must print one clear line and lose
+// no acknowledged record.
 //
 //   node test/foreign/bad-starts.ts
 
@@ -16,18 +16,18 @@ const main = join(import.meta.dirname, "../../src/main.ts");
 const checks = new Checks();
 const newDirectory = (): string => mkdtempSync(join(scratch, "bad-start-"));
 
-/** A start that must be refused: nothing on stdout, and among stderr one line that says why. */
+/** Expects start-up to fail with an empty stdout and exactly one matching line on stderr. */
 async function refused(words: readonly string[], says: RegExp): Promise<string> {
   const startedMs = performance.now();
   const { code, stdout, stderr } = await run(process.execPath, [main, "start", ...words], {
     timeoutMs: 20_000,
   });
-  assert.notEqual(code, 0, "it started");
-  assert.notEqual(code, null, "it had to be killed");
+  assert.notEqual(code, 0, "the node started");
+  assert.notEqual(code, null, "the node had to be killed");
   assert.equal(stdout, "");
   const saying = stderr.split("\n").filter((line) => says.test(line) && !line.startsWith("{"));
-  assert.equal(saying.length, 1, `not one clear line, but:\n${stderr.slice(0, 2_000)}`);
-  assert.doesNotMatch(stderr, /^\s+at .*:\d+:\d+/m, "a stack is nothing for a user");
+  assert.equal(saying.length, 1, `expected one matching line, got:\n${stderr.slice(0, 2_000)}`);
+  assert.doesNotMatch(stderr, /^\s+at .*:\d+:\d+/m, "users must not see a stack trace");
   return `${saying[0]!.slice(0, 160)} (${(performance.now() - startedMs).toFixed(0)} ms)`;
 }
 
@@ -48,7 +48,7 @@ async function starts(): Promise<void> {
       new RegExp(`${port}.*in use|in use.*${port}`),
     ),
   );
-  await checks.check("the data directory is another node's", () =>
+  await checks.check("the data directory is locked by another node", () =>
     refused([...words, directory], /lock|in use|another/i),
   );
   await up.stop();
@@ -57,15 +57,15 @@ async function starts(): Promise<void> {
     writeFileSync(file, "");
     return refused([...words, file], /file/i);
   });
-  await checks.check("the data directory cannot be made", () => {
+  await checks.check("the data directory can't be created", () => {
     const file = join(newDirectory(), "file");
     writeFileSync(file, "");
     return refused([...words, join(file, "data")], /cannot/);
   });
-  await checks.check("the data directory is of another node id", () =>
+  await checks.check("the data directory belongs to another node id", () =>
     refused([...words, directory, "--set", "node.id=77"], /77/),
   );
-  await checks.check("meta.properties is of an unknown version", () => {
+  await checks.check("meta.properties has an unknown version", () => {
     const foreign = newDirectory();
     writeFileSync(join(foreign, "meta.properties"), "version=9\ncluster.id=abc\nnode.id=1\n");
     return refused([...words, foreign], /meta\.properties/);
@@ -80,20 +80,20 @@ async function starts(): Promise<void> {
 async function settings(): Promise<void> {
   const directory = newDirectory();
   const words = ["--port", "0", "--data-dir", directory];
-  await checks.check("a setting that is no number", () =>
+  await checks.check("a numeric setting isn't a number", () =>
     refused(
       [...words, "--set", "num.partitions=many"],
       /num\.partitions.*many|many.*num\.partitions/,
     ),
   );
-  await checks.check("a flush policy that is none", () =>
+  await checks.check("the flush policy is unknown", () =>
     refused([...words, "--set", "gofka.flush.policy=never"], /gofka\.flush\.policy/),
   );
-  await checks.check("a properties file that is not there", () =>
+  await checks.check("the properties file is missing", () =>
     refused([join(directory, "no.properties"), ...words], /no\.properties/),
   );
-  await checks.check("an option that is none", () => refused(["--prot", "1"], /--prot/));
-  await checks.check("an unknown setting gets one line", async () => {
+  await checks.check("an option is unknown", () => refused(["--prot", "1"], /--prot/));
+  await checks.check("an unknown setting is reported in one line", async () => {
     const broker = await startBroker("gofka", {
       directory,
       settings: { "no.such.key": "1" },
@@ -131,10 +131,10 @@ async function damage(): Promise<void> {
       .split("\n")
       .filter((line) => line.includes("damaged-0"));
     await again.stop();
-    assert.ok(told.length > 0, `not a word about damaged-0:\n${again.output().slice(-2_000)}`);
+    assert.ok(told.length > 0, `the output doesn't mention damaged-0:\n${again.output().slice(-2_000)}`);
     return told[0]!.slice(0, 200);
   });
-  await checks.check("a segment is cut short in the middle of a batch", async () => {
+  await checks.check("a segment ends in the middle of a batch", async () => {
     const directory = newDirectory();
     const broker = await startBroker("gofka", { directory });
     await filled(broker, "torn");
@@ -146,17 +146,17 @@ async function damage(): Promise<void> {
     const rest = await load("consume", again.bootstrap, { topic: "torn" });
     await again.stop();
     assert.ok(rest.records < 5_000 && rest.records > 0, `${rest.records} records`);
-    return `${rest.records} of 5,000 records are left, whole ones`;
+    return `${rest.records} of 5,000 records are left, all intact`;
   });
 }
 
-/** A file system of its own that is small enough to fill. */
+/** Fills up a small, dedicated file system. */
 async function fullDisk(): Promise<void> {
   const mountPoint = join(scratch, "small-disk");
   mkdirSync(mountPoint);
   const mount = ["-t", "tmpfs", "-o", "size=48m", "none", mountPoint];
   if ((await run("mount", mount)).code !== 0) {
-    console.log("skip  the disk is full: mount needs rights that are not there");
+    console.log("skip  the disk is full: no permission to mount");
     return;
   }
   try {
@@ -174,14 +174,14 @@ async function fullDisk(): Promise<void> {
         duration: "4s",
         timeout: "3s",
       });
-      assert.ok(filling.failed > 0, "everything fitted");
+      assert.ok(filling.failed > 0, "the disk never filled up");
       const kept = await load<Verified>("verify-log", broker.bootstrap, {
         topic: "full",
         ackedLog,
       });
       assert.equal(kept.missing, 0);
       const code = await broker.stop();
-      return `${filling.acked} acked and there, ${filling.failed} refused; stopped with ${code}`;
+      return `${filling.acked} acked and stored, ${filling.failed} rejected; exit code ${code}`;
     });
   } finally {
     await run("umount", ["-l", mountPoint]);

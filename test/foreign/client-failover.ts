@@ -1,5 +1,6 @@
-// Programs of `gofka/client` go on while the nodes of a cluster are killed (-9) and paused: numbers are sent, two members
-// of a group copy them in transactions, and in the end each number is there once, in both topics.
+// Keeps `gofka/client` programs running while cluster nodes are killed (-9) and paused. A producer
+// sends numbers, and two group members copy them in transactions. In the end, each number must be
+// in both topics exactly once.
 //
 //   node test/foreign/client-failover.ts [--minutes 20] [--against gofka|kafka]
 
@@ -34,11 +35,11 @@ const cluster = await ThreeNodes.start(whichBroker(), {
 const kafka = new Kafka({
   brokers: cluster.ports.map((port) => `127.0.0.1:${port}`),
   requestTimeout: 5_000,
-  // It never gives up: whether it had to is what is looked at.
+  // Effectively unlimited retries: the test checks that no send fails.
   retry: { retries: 10_000 },
 });
 
-/** Copies what it is given, each batch with its offsets in one transaction. */
+/** Copies its assigned partitions, committing each batch and its offsets in one transaction. */
 async function copier(name: string): Promise<{ consumer: KafkaConsumer; producer: KafkaProducer }> {
   const producer = kafka.producer({ transactionalId: name, transactionTimeout: 20_000 });
   const consumer = kafka.consumer({ groupId: "copiers", sessionTimeout: 10_000 });
@@ -59,7 +60,7 @@ async function copier(name: string): Promise<{ consumer: KafkaConsumer; producer
   return { consumer, producer };
 }
 
-/** How often each number is in the topic, for readers of what is committed. */
+/** Counts the occurrences of each number in the topic's committed records. */
 async function countsOf(topic: string, total: number): Promise<Map<number, number>> {
   const counts = new Map<number, number>();
   await using consumer = kafka.consumer({ groupId: `readers of ${topic}` });
@@ -73,7 +74,7 @@ async function countsOf(topic: string, total: number): Promise<Map<number, numbe
     },
   });
   while (counts.size < total && performance.now() - lastNewMs < QUIET_WITHIN_MS) await sleep(200);
-  // One that is there twice may come last.
+  // A duplicate may still arrive after the last new number.
   await sleep(3_000);
   return counts;
 }
@@ -108,7 +109,7 @@ try {
     }
     await producer.flush();
   })();
-  const isWell = await checks.check("nodes are killed and paused, and come back", async () => {
+  const isWell = await checks.check("nodes recover from being killed and paused", async () => {
     const untilMs = performance.now() + Number(given.minutes) * 60_000;
     let faults = 0;
     for (; performance.now() < untilMs; faults++) {
@@ -129,13 +130,13 @@ try {
   isOver = true;
   await sending;
   if (isWell) {
-    await checks.check("nothing was refused", async () =>
+    await checks.check("no send failed", async () =>
       assert.deepEqual(refused.slice(0, 5), []),
     );
-    await checks.check("each message is there once", async () =>
+    await checks.check("each message was stored exactly once", async () =>
       isWhole(await countsOf("numbers", total), total),
     );
-    await checks.check("each has been copied once", async () =>
+    await checks.check("each message was copied exactly once", async () =>
       isWhole(await countsOf("copies", total), total),
     );
   }

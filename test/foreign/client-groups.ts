@@ -1,5 +1,5 @@
-// What `kafka.admin()` tells of groups of every kind, and changes: share groups and streams groups as Kafka has them; and
-// what it says where a broker has none.
+// Describes and changes share groups and streams groups with `kafka.admin()` against Kafka, and
+// checks the errors from a broker that doesn't support them.
 //
 //   node test/foreign/client-groups.ts [--against gofka|kafka]
 
@@ -34,7 +34,7 @@ const refusals = async (asked: Promise<unknown>): Promise<string> =>
     (error: unknown) => (error instanceof ClientError ? `${error.kind} ${error.code}` : "no error"),
   );
 
-/** A member of a share group that has joined, and what makes it leave. */
+/** Joins a share group. Returns a function that leaves it. */
 async function shareMember(client: TestClient, groupId: string): Promise<() => Promise<void>> {
   const memberId = randomUUID();
   const say = async (memberEpoch: number) => {
@@ -74,14 +74,14 @@ await against(async (checks, bootstrap) => {
   await admin.createTopics({ topics: [{ topic: TOPIC, numPartitions: 2 }] });
   const missing = "refused GROUP_ID_NOT_FOUND";
 
-  await checks.check("a group that nobody has", async () => {
+  await checks.check("returns GROUP_ID_NOT_FOUND for an unknown group", async () => {
     const [group] = (await admin.describeGroups(["nobody's"])).groups;
     assert.equal(`${group!.error?.kind} ${group!.error?.code}`, missing);
     assert.equal(await refusals(admin.deleteGroups(["nobody's"])), missing);
   });
 
   if (whichBroker() === "gofka") {
-    await checks.check("offsets of share groups, which the broker has not", async () => {
+    await checks.check("rejects share group offset calls that the broker doesn't support", async () => {
       const offsets = [{ topic: TOPIC, partition: 0, offset: 0 }];
       for (const asked of [
         admin.describeShareOffsets("share"),
@@ -95,7 +95,7 @@ await against(async (checks, bootstrap) => {
   }
 
   using client = new TestClient(bootstrap);
-  await checks.check("a share group: described, its offsets set and deleted", async () => {
+  await checks.check("describes a share group, and sets and deletes its offsets", async () => {
     const leave = await shareMember(client, "share");
     const { type, members, state } = await described(admin, "share");
     assert.deepEqual([type, members.length, state], ["share", 1, "Stable"]);
@@ -113,7 +113,7 @@ await against(async (checks, bootstrap) => {
     return JSON.stringify(found[0]);
   });
 
-  await checks.check("a streams group: described and deleted", async () => {
+  await checks.check("describes and deletes a streams group", async () => {
     const leave = await streamsMember(client, "streams");
     const { type, members } = await described(admin, "streams");
     assert.deepEqual([type, members.length], ["streams", 1]);

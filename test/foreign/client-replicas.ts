@@ -1,5 +1,6 @@
-// Consumers of `gofka/client` and the replicas of a partition: one reads from the replica of its rack, goes on at the leader
-// when that is killed, and notices when a leader comes that lacks what it has read. Gofka's leaders serve all readers.
+// A `gofka/client` consumer reads from the replica in its rack, falls back to the leader when that
+// replica is killed, and detects log truncation after an unclean election. On Gofka, the leader
+// serves all reads.
 //
 //   node test/foreign/client-replicas.ts [--against gofka|kafka]
 
@@ -10,7 +11,7 @@ import { ThreeNodes } from "./cluster/three.ts";
 import { Checks, whichBroker } from "./harness.ts";
 
 const WITHIN_MS = 60_000;
-/** Places of nodes; their ids are one more. */
+/** Node indexes. A node's id is its index plus one. */
 const [LEADER, FOLLOWER] = [1, 2];
 
 const which = whichBroker();
@@ -32,7 +33,7 @@ const kafka = new Kafka({
   logger: { debug: nothing, info: nothing, error: nothing, warn: (text) => warnings.push(text) },
 });
 
-/** Each time by somebody new: a leader that lacks records knows nothing of who wrote them. */
+/** Uses a new producer each time: a leader that lost records also lost their producer's state. */
 async function send(...values: string[]): Promise<void> {
   await using producer = kafka.producer();
   await producer.send({ topic: "seen", messages: values.map((value) => ({ value })) });
@@ -66,10 +67,10 @@ try {
   const isRead = (...values: string[]) =>
     until(
       () => values.every((value) => read.includes(value)),
-      () => `${values.join()} wanted, ${read.join()} read; ${warnings.join("; ")}`,
+      () => `expected ${values.join()}, read ${read.join()}; ${warnings.join("; ")}`,
     );
 
-  await checks.check("a consumer reads where the leader sends it", async () => {
+  await checks.check("reads from the replica that the leader picks", async () => {
     await send("a", "b");
     await isRead("0a", "1b");
     const reader = which === "kafka" ? FOLLOWER : LEADER;
@@ -79,13 +80,13 @@ try {
     );
     return `${fetchesAt(LEADER)} fetches at the leader, ${fetchesAt(FOLLOWER)} at the follower`;
   });
-  await checks.check("it goes on at the leader when that replica is killed", async () => {
+  await checks.check("falls back to the leader when that replica is killed", async () => {
     await cluster.kill(FOLLOWER);
     await send("c", "d");
     await isRead("2c", "3d");
     assert.deepEqual([read.length, warnings], [4, []]);
   });
-  await checks.check("it goes back when a leader comes that lacks what it has read", async () => {
+  await checks.check("rewinds when the new leader lacks records that were already read", async () => {
     await cluster.kill(LEADER);
     await cluster.start(FOLLOWER);
     await send("C", "D", "E");

@@ -1,5 +1,5 @@
-// Delegation tokens by `kafka.admin()`, with the properties files that Kafka's own tools take: made, logged in with,
-// renewed and ended.
+// Creates, logs in with, renews and expires delegation tokens through `kafka.admin()`, configured
+// from the same properties files as Kafka's tools.
 //
 //   node test/foreign/client-tokens.ts [--against gofka|kafka]
 
@@ -24,12 +24,12 @@ await against(
       return new Kafka(kafkaOptionsFrom(properties, own)).admin();
     };
     await using admin = as(adminProperties);
-    await checks.check("a token lets somebody in until it ends", async () => {
+    await checks.check("accepts logins with a token until it expires", async () => {
       const renewers = ["User:alice"];
       const token = await admin.createDelegationToken({ renewers, lifetimeMs: 2 * HOUR_MS });
       assert.deepEqual([token.owner, token.endsMs - token.issuedMs], ["User:admin", 2 * HOUR_MS]);
       const seen = () => admin.describeDelegationTokens(["User:admin"]);
-      await until("the brokers know it", async () => (await seen()).length === 1);
+      await until("the brokers have the token", async () => (await seen()).length === 1);
       assert.deepEqual((await seen())[0]!.renewers, renewers);
       const code = Buffer.from(token.hmac).toString("base64");
       const bearer = tokenProperties(token.tokenId, code);
@@ -42,10 +42,10 @@ await against(
       const untilMs = await admin.renewDelegationToken(token.hmac, HOUR_MS);
       assert.ok(Math.abs(untilMs - Date.now() - HOUR_MS) < 60_000);
       await admin.expireDelegationToken(token.hmac);
-      await until("it is gone", async () => (await seen()).length === 0);
+      await until("the token is removed", async () => (await seen()).length === 0);
       assert.equal(await codeOf(as(bearer).connect()), "refused");
     });
-    await checks.check("one that nobody knows", async () => {
+    await checks.check("returns DELEGATION_TOKEN_NOT_FOUND for an unknown token", async () => {
       const refusal = await codeOf(admin.renewDelegationToken(new Uint8Array(64)));
       assert.equal(refusal, "DELEGATION_TOKEN_NOT_FOUND");
     });

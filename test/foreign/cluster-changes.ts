@@ -1,6 +1,6 @@
-// Three nodes under load: each of them in turn stops to vote and votes again, then each is restarted.
-// Meanwhile franz-go produces to partitions on all of them, and topics are created through all of them:
-// every record that was acked is there, once, and so is every topic.
+// Removes each of three nodes from the voters and adds it back, then restarts each one. Meanwhile
+// franz-go produces to all nodes, and topics are created through all of them. Every acknowledged
+// record and topic must exist exactly once.
 //
 //   node test/foreign/cluster-changes.ts [--rounds 3] [--against gofka]
 
@@ -40,25 +40,25 @@ const checks = new Checks();
 const cluster = await ThreeNodes.start(whichBroker());
 const clients = cluster.ports.map((port) => new NodeClient(port));
 
-/** An answer that got lost is made good by the next: it is so already. */
+/** After a lost response, the retry returns the `already` error, which also means success. */
 function isDone(errorCode: number | undefined, already: ErrorCode): true | undefined {
   return errorCode === ErrorCode.NONE || errorCode === already ? true : undefined;
 }
 
-/** Through another node than the one it is about. */
+/** Removes a voter and adds it back, sending both requests to a different node. */
 async function changeVoters(at: number): Promise<void> {
   const voterId = at + 1;
   const voterDirectoryId = cluster.directoryId(at);
   const through = clients[(at + 1) % NODES]!;
   const body = { clusterId: null, voterId, voterDirectoryId };
-  await until(`node ${voterId} votes no more`, WITHIN_MS, async () => {
+  await until(`node ${voterId} is no longer a voter`, WITHIN_MS, async () => {
     const answer = await through.ask(removeApi, body);
     return isDone(answer?.errorCode, ErrorCode.VOTER_NOT_FOUND);
   });
   await sleep(500);
   const endpoint = { name: "CONTROLLER", host: "127.0.0.1", port: cluster.controllerPorts[at]! };
   const wish = { ...body, timeoutMs: 10_000, listeners: [endpoint], ackWhenCommitted: true };
-  await until(`node ${voterId} votes again`, WITHIN_MS, async () => {
+  await until(`node ${voterId} is a voter again`, WITHIN_MS, async () => {
     const answer = await through.ask(addApi, wish);
     return isDone(answer?.errorCode, ErrorCode.DUPLICATE_VOTER);
   });
@@ -68,7 +68,7 @@ async function restart(at: number): Promise<void> {
   assert.equal(await cluster.stop(at), 0);
   await cluster.start(at);
   for (const [other, client] of clients.entries()) {
-    await until(`node ${other + 1} knows of all brokers`, WITHIN_MS, async () =>
+    await until(`node ${other + 1} lists all brokers`, WITHIN_MS, async () =>
       (await client.metadata())?.brokers === NODES ? true : undefined,
     );
   }
@@ -91,7 +91,7 @@ async function round(number: number): Promise<string> {
   for (let at = 0; at < NODES; at++) await restart(at);
   const restartedMs = performance.now();
   const { acked, failed } = await producing;
-  assert.equal(failed, 0, "the producer was told of failures");
+  assert.equal(failed, 0, "the producer reported failures");
   const took = (ms: number): string => `${(ms / 1000).toFixed(1)} s`;
   return `${acked} acked; voters changed in ${took(changedMs - startedMs)}, restarted in ${took(restartedMs - changedMs)}`;
 }
@@ -102,13 +102,13 @@ try {
   await load("create", cluster.node(0).bootstrap, { topic, partitions: 12 });
   const work = administrators.work();
   for (let number = 0; number < rounds; number++) {
-    await checks.check(`round ${number + 1}: voters, then restarts, under load`, () =>
+    await checks.check(`round ${number + 1}: voter changes and restarts under load`, () =>
       round(number),
     );
   }
   administrators.end();
   await work;
-  await checks.check("every acked record is there, once", async () => {
+  await checks.check("every acked record is stored exactly once", async () => {
     const { bootstrap } = cluster.node(0);
     await load("await", bootstrap, { topic });
     const { acked, read, missing, duplicates, damaged } = await load<Verified>(
@@ -119,10 +119,10 @@ try {
     assert.deepEqual([missing, duplicates, damaged], [0, 0, 0]);
     return `${acked} acked, ${read} read`;
   });
-  await checks.check("every topic is there", async () => {
-    const { topics } = await until("the nodes tell", WITHIN_MS, () => clients[0]!.metadata());
+  await checks.check("every acknowledged topic exists", async () => {
+    const { topics } = await until("the node returns metadata", WITHIN_MS, () => clients[0]!.metadata());
     administrators.verify(topics);
-    return `${administrators.acknowledged} acknowledged, ${administrators.unknown} not`;
+    return `${administrators.acknowledged} acknowledged, ${administrators.unknown} unacknowledged`;
   });
 } finally {
   administrators.end();

@@ -1,6 +1,6 @@
-// Apache's tools for clusters, run against three Gofka nodes and three of real Kafka 4.3.1, each tool
-// against a node of its own choosing; the answers must be the same. Then clients of five makes, each of
-// which knows one node, and groups through every node.
+// Runs Apache's cluster tools against three Gofka nodes and three Kafka 4.3.1 nodes and requires
+// the same output. Then runs five different clients, each bootstrapped from a single node, and
+// consumer groups through every node.
 //
 //   node test/foreign/cluster-tools.ts [--left gofka|kafka] [--only WORD] [--show]
 
@@ -39,7 +39,7 @@ async function compare(step: Step, clusters: readonly [ThreeNodes, ThreeNodes]):
       const answer = await java(step.main, step.words(cluster));
       const whole = `${answer.stdout}\n${answer.stderr}`;
       if (!step.expect.test(whole)) {
-        throw new Error(`${cluster.which}: ${step.expect} is not in\n${whole.slice(0, 3_000)}`);
+        throw new Error(`${cluster.which}: ${step.expect} doesn't match\n${whole.slice(0, 3_000)}`);
       }
       texts.push(`exit ${answer.code}\n${alike(cluster, step.normalise?.(whole) ?? whole)}`);
       await step.behind?.(cluster);
@@ -50,7 +50,7 @@ async function compare(step: Step, clusters: readonly [ThreeNodes, ThreeNodes]):
   });
 }
 
-/** Lines in an order of their own, as nodes are asked and answer in any. */
+/** Sorts the lines, because nodes respond in any order. */
 function linesOf(text: string): string[] {
   return text
     .split("\n")
@@ -59,7 +59,7 @@ function linesOf(text: string): string[] {
     .toSorted();
 }
 
-/** What differs from cluster to cluster, and from one moment to the next, is given one name. */
+/** Replaces values that vary between clusters and runs with placeholders. */
 function alike(cluster: ThreeNodes, text: string): string {
   let same = text;
   for (let at = 0; at < NODES; at++) {
@@ -70,13 +70,13 @@ function alike(cluster: ThreeNodes, text: string): string {
   return (
     same
       .replaceAll(/\b[\w-]{22}\b/g, "UUID")
-      // With eligible leader replicas Kafka keeps the default as a setting of the cluster.
+      // With eligible leader replicas, Kafka stores the default as a cluster-wide config.
       .replaceAll(/Configs: min\.insync\.replicas=1$/gm, "Configs:")
       .replaceAll(/^\[?\d{4}-\d\d-\d\d.*$|^\tat .*$|^\t?\.\.\. \d+ more$/gm, "")
   );
 }
 
-/** Which node leads how many of a topic's partitions, as the node with that number tells. */
+/** Returns how many of the topic's partitions each node leads, according to node `at`. */
 async function spreadOf(cluster: ThreeNodes, at: number): Promise<string> {
   const { bootstrap } = cluster.node(at);
   const words = ["--bootstrap-server", bootstrap, "--describe", "--topic", TOPIC];
@@ -88,7 +88,7 @@ async function spreadOf(cluster: ThreeNodes, at: number): Promise<string> {
 }
 
 async function spread(cluster: ThreeNodes): Promise<void> {
-  await checks.check(`${cluster.which}: twelve partitions are spread, says each node`, async () => {
+  await checks.check(`${cluster.which}: every node reports twelve evenly spread partitions`, async () => {
     const create = ["--create", "--topic", TOPIC, "--partitions", String(PARTITIONS)];
     const words = ["--bootstrap-server", cluster.node(0).bootstrap, ...create];
     const { code, stdout, stderr } = await java(`${tools}.TopicCommand`, words);
@@ -102,7 +102,7 @@ async function spread(cluster: ThreeNodes): Promise<void> {
 const RECORDS = 6_000;
 const numbers = Array.from({ length: RECORDS }, (_, i) => String(i));
 
-/** By kcat, in whatever order: what was written must be there once. */
+/** Reads the topic with kcat and expects each record exactly once, in any order. */
 async function readBack(bootstrap: string, topic: string): Promise<void> {
   const words = ["-b", bootstrap, "-C", "-t", topic, "-o", "beginning", "-e", "-q"];
   const read = (await must("kcat", words, { timeoutMs: 60_000 })).trimEnd().split("\n");
@@ -169,7 +169,7 @@ async function kafkajs(bootstrap: string, topic: string): Promise<void> {
   );
 }
 
-/** It makes its own topics, and its consumers are in groups. */
+/** The Python smoke test creates its own topics and consumes in groups. */
 async function python(bootstrap: string): Promise<void> {
   const script = join(import.meta.dirname, "../../clients/python/tests/smoke.py");
   await must("python3", ["-B", script, bootstrap], { timeoutMs: 240_000 });
@@ -185,7 +185,7 @@ async function clients(cluster: ThreeNodes): Promise<void> {
   };
   for (const [at, [name, client]] of Object.entries(makes).entries()) {
     const { bootstrap } = cluster.node(at % NODES);
-    await checks.check(`${name} knows node ${(at % NODES) + 1} alone`, async () => {
+    await checks.check(`${name} bootstraps from node ${(at % NODES) + 1} only`, async () => {
       const topic = `by-${name.toLowerCase()}`;
       await load("create", bootstrap, { topic, partitions: PARTITIONS });
       await client(bootstrap, topic);
@@ -193,9 +193,9 @@ async function clients(cluster: ThreeNodes): Promise<void> {
   }
 }
 
-/** Nine groups, three told of each node; each is then described by the two other nodes. */
+/** Runs nine groups, three bootstrapped from each node, and describes each through another node. */
 async function groups(cluster: ThreeNodes): Promise<void> {
-  await checks.check("groups through every node, by both protocols", async () => {
+  await checks.check("groups work through every node, with both protocols", async () => {
     const coordinators = new Set<string>();
     for (let n = 0; n < NODES * 3; n++) {
       const { bootstrap } = cluster.node(n % NODES);
@@ -207,7 +207,7 @@ async function groups(cluster: ThreeNodes): Promise<void> {
       const consumer = `${tools}.consumer.ConsoleConsumer`;
       const { stdout } = await java(consumer, [...words, ...rest, ...property]);
       const read = stdout.split("\n").filter((line) => /^\d+$/.test(line));
-      assert.equal(read.length, RECORDS, `${group} by ${protocol}`);
+      assert.equal(read.length, RECORDS, `${group} with the ${protocol} protocol`);
       const other = cluster.node((n + 1) % NODES).bootstrap;
       const describe = ["--bootstrap-server", other, "--describe", "--group", group];
       const command = `${tools}.consumer.group.ConsumerGroupCommand`;
@@ -239,7 +239,7 @@ try {
 } finally {
   const codes = await left.stopAll();
   await right.stopAll();
-  await checks.check("the nodes stop in good order", () => {
+  await checks.check("the nodes shut down cleanly", () => {
     assert.ok(
       codes.every((code) => code === 0 || given.left === "kafka"),
       codes.join(),

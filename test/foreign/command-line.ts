@@ -1,5 +1,5 @@
-// A day's work by `gofka NOUN VERB`, on Gofka and on real Kafka, the answers side by side. What must differ (ids,
-// ports, times, paths) has one name; what may differ is listed with its reason.
+// Runs a typical day of `gofka NOUN VERB` commands against Gofka and Kafka and compares the output.
+// Ids, ports, times and paths are masked. Other allowed differences are listed with a reason.
 
 import { gofkaAt } from "../cli/verbs/stage.ts";
 import { clientOf, reading } from "../cli/verbs/records.ts";
@@ -9,7 +9,7 @@ import { Checks, startBroker } from "./harness.ts";
 type Step = {
   readonly line: string;
   readonly stdin?: string;
-  /** Lines of the answer that may be on one side only, and why. */
+  /** Output lines that may appear on one side only, each with a reason. */
   readonly except?: readonly (readonly [line: RegExp, reason: string])[];
 };
 
@@ -42,7 +42,7 @@ const afterReading: readonly Step[] = [
   {
     line: "groups explain billing",
     except: [
-      [/rebalances?$|^ +\S|^$|only available from Gofka/, "only Gofka's nodes remember why"],
+      [/rebalances?$|^ +\S|^$|only available from Gofka/, "only Gofka records the causes of rebalances"],
     ],
   },
   { line: "groups delete billing --offsets orders:0 --yes" },
@@ -54,25 +54,25 @@ const evening: readonly Step[] = [
   {
     line: "cluster info",
     except: [
-      [/^software|^ +1 +HOST:PORT/, "who it is, and how many partitions its own topics have"],
+      [/^software|^ +1 +HOST:PORT/, "the software and the internal topics' partition counts differ"],
     ],
   },
   { line: "cluster configs log.retention.ms log.retention.hours log.segment.bytes" },
   { line: "cluster alter --set log.retention.ms=86400000" },
   {
     line: "cluster configs --topic payments retention.ms --format wide",
-    except: [[/^retention\.ms/, "Kafka names no weaker places where the topic has a value"]],
+    except: [[/^retention\.ms/, "Kafka omits lower-priority sources when the topic has a value"]],
   },
   {
     line: "cluster features",
-    except: [[/^(?:gofka|eligible|share|streams|kraft)\./, "features that only one of them has"]],
+    except: [[/^(?:gofka|eligible|share|streams|kraft)\./, "features that only one broker has"]],
   },
-  { line: "cluster quorum", except: [[/^committed|^term/, "how much was written"]] },
+  { line: "cluster quorum", except: [[/^committed|^term/, "the metadata logs differ in length"]] },
   { line: "partitions leaders payments" },
   { line: "partitions elect payments" },
   { line: "partitions reassign payments --brokers 1" },
   { line: "partitions moves" },
-  { line: "log-dirs payments", except: [[/^(?:free|total|bytes) /, "disks differ by the moment"]] },
+  { line: "log-dirs payments", except: [[/^(?:free|total|bytes) /, "disk usage changes constantly"]] },
   { line: "transactions list" },
   { line: "transactions describe nix" },
   { line: "transactions find-hanging" },
@@ -86,7 +86,7 @@ const evening: readonly Step[] = [
   { line: "quotas list" },
   {
     line: "quotas set --user alice nonsense=1",
-    except: [[/INVALID_REQUEST: (?:Unknown|Invalid)/, "the sentence is each one's own"]],
+    except: [[/INVALID_REQUEST: (?:Unknown|Invalid)/, "the brokers word this error differently"]],
   },
   { line: "groups delete billing --yes" },
   { line: "topics delete orders payments --yes" },

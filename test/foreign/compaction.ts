@@ -1,7 +1,7 @@
-// Log compaction, seen by others: Apache's LogCompactionTester writes keys over and over, with
-// deletions, lets the broker compact, and holds what it then reads against what it wrote;
-// DumpLogSegments reads the compacted files; the offsets topic of a group that commits without end
-// stays small, and its last offsets are there after a restart.
+// Checks log compaction with Apache's tools. LogCompactionTester overwrites and deletes keys, waits
+// for compaction, and compares what it reads with what it wrote. DumpLogSegments reads the
+// compacted files. The offsets topic must stay small under constant commits and keep the latest
+// offsets across a restart.
 //
 //   node test/foreign/compaction.ts [--against gofka|kafka]
 
@@ -46,13 +46,13 @@ async function compacting(broker: Broker, codec: string): Promise<string> {
   const rows = /(\d+) rows of data produced, (\d+) rows of data consumed/.exec(told);
   assert.ok(rows !== null, told.slice(-3_000));
   const [, produced, consumed] = rows.map(Number);
-  assert.ok(consumed! < produced! / 2, `nothing much was compacted: ${rows[0]}`);
+  assert.ok(consumed! < produced! / 2, `too little was compacted: ${rows[0]}`);
   return rows[0];
 }
 
-// ---------------------------------------------------------------- the files
+// ---------------------------------------------------------------- segment files
 
-/** By topic: up to where the log has been compacted. */
+/** Returns the cleaner's checkpoint offset for each partition. */
 function cleanedTo(dataDirectory: string): Map<string, number> {
   const text = readFileSync(join(dataDirectory, "cleaner-offset-checkpoint"), "utf8");
   const lines = text
@@ -95,10 +95,10 @@ async function agreeing(dataDirectory: string, name: string, cleanEnd: number): 
     last = offset;
     records += 1;
     if (offset >= cleanEnd) continue;
-    assert.ok(!keys.has(key!), `key ${key} twice below ${cleanEnd}`);
+    assert.ok(!keys.has(key!), `key ${key} appears twice below offset ${cleanEnd}`);
     keys.add(key!);
   }
-  assert.ok(keys.size > 0, "nothing is left below the cleaner's point");
+  assert.ok(keys.size > 0, "no records are left below the cleaner's checkpoint");
   return `${keys.size} keys below ${cleanEnd}, ${records} records in ${last + 1} offsets`;
 }
 
@@ -139,7 +139,7 @@ async function committing(broker: Broker): Promise<string> {
   const errorOf = (answer: Awaited<ReturnType<typeof commit>>): number =>
     answer.topics[0]!.partitions[0]!.errorCode;
   const commit = (offset: number) => connection.ask(commitApi, 8, bodyOf(offset));
-  // The offsets topic comes into being with the first question for a coordinator.
+  // The first FindCoordinator request creates the offsets topic.
   await committed(broker.bootstrap, group, topic, 0);
   assert.equal(errorOf(await commit(0)), 0);
   for (let from = 1; from <= commits; from += IN_FLIGHT) {
@@ -183,7 +183,7 @@ try {
   await broker.stop();
 }
 for (const [name, cleanEnd] of cleanedTo(dataDirectory)) {
-  // Its records have keys of the groups' own form.
+  // The offsets topic has binary keys.
   if (name.startsWith("__consumer_offsets")) continue;
   await checks.check(`DumpLogSegments --deep-iteration, ${name}`, () =>
     agreeing(dataDirectory, name, cleanEnd),
@@ -191,7 +191,7 @@ for (const [name, cleanEnd] of cleanedTo(dataDirectory)) {
 }
 const again = await startBroker(whichBroker(), { settings, directory });
 try {
-  await checks.check("the last offset is there after a restart", () => remembered(again));
+  await checks.check("the last committed offset survives a restart", () => remembered(again));
 } finally {
   await again.stop();
 }

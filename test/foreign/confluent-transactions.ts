@@ -1,4 +1,4 @@
-// Transactions of confluent-kafka for Python (librdkafka): confluent/transactions.py.
+// Tests transactions with confluent-kafka for Python (librdkafka): see confluent/transactions.py.
 
 import assert from "node:assert/strict";
 import { join } from "node:path";
@@ -10,11 +10,11 @@ const script = join(import.meta.dirname, "confluent/transactions.py");
 const python = findPython();
 
 if (python === undefined) {
-  console.log("skip  confluent-kafka: there is no Python of at least 3.9 here");
+  console.log("skip  confluent-kafka: requires Python 3.9 or later");
 } else {
   const packages = await installPythonClients(python, ["confluent-kafka"]);
   await against(async (checks, bootstrap) => {
-    await checks.check("commit, abort, a fenced producer, offsets of a group", async () => {
+    await checks.check("commits, aborts, fences a producer and commits group offsets", async () => {
       const words = [
         `PYTHONPATH=${packages}`,
         python,

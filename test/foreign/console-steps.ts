@@ -1,12 +1,13 @@
-// Apache's tools for what consoles and mirrors look at as they open, where nobody has set it up: ACLs, quotas,
-// users, tokens, transactions, reassignments. Run by apache-tools.ts.
+// Apache tool invocations for what web consoles and mirroring tools query at start-up, on a broker
+// where none of it is configured: ACLs, quotas, users, transactions and reassignments.
+// apache-tools.ts runs them.
 
 import { server, tools } from "./apache-steps.ts";
 import type { Step } from "./side-by-side.ts";
 
 function step(name: string, main: string, words: readonly string[], expect?: RegExp): Step {
   return {
-    name: `nothing set up, ${main.replace(/.*\./, "")}: ${name}`,
+    name: `unconfigured, ${main.replace(/.*\./, "")}: ${name}`,
     main,
     words: (broker) => [...server(broker), ...words],
     ...(expect && { expect }),
@@ -21,9 +22,9 @@ export const consoleSteps: readonly Step[] = [
   step("list", acls, ["--list"], /No Authorizer is configured/),
   step("add", acls, ["--add", ...acl], /No Authorizer is configured/),
   step("remove", acls, ["--remove", "--force", ...acl], /No Authorizer is configured/),
-  step("quotas of users", configs, ["--describe", "--entity-type", "users"]),
-  step("quotas of clients", configs, ["--describe", "--entity-type", "clients"]),
-  step("quotas of addresses", configs, ["--describe", "--entity-type", "ips"]),
+  step("user quotas", configs, ["--describe", "--entity-type", "users"]),
+  step("client quotas", configs, ["--describe", "--entity-type", "clients"]),
+  step("IP quotas", configs, ["--describe", "--entity-type", "ips"]),
   step("one user", configs, ["--describe", "--entity-type", "users", "--entity-name", "a"]),
   step("list", `${tools}.TransactionsCommand`, ["list"], /TransactionalId/),
   step("list", `${tools}.reassign.ReassignPartitionsCommand`, ["--list"], /No partition/),

@@ -1,6 +1,6 @@
-// Consumer groups of other people's clients: kafkajs, node-rdkafka and Apache's VerifiableConsumer, the
-// last two with both protocols, and with both in one group. Two members of six partitions, a third joins,
-// one is killed, one leaves (groups/story.ts).
+// Tests consumer groups with kafkajs, node-rdkafka and Apache's VerifiableConsumer. The last two
+// use both group protocols, and one group mixes the protocols. Two members share six partitions, a
+// third joins, one is killed and one leaves (groups/story.ts).
 //
 //   node test/foreign/consumer-groups.ts [--against gofka|kafka] [--client WORD]
 
@@ -18,8 +18,8 @@ await against(
     const consumer = readerKinds["VerifiableConsumer, group.protocol=consumer"];
     const stories = {
       ...Object.fromEntries(Object.entries(readerKinds).map(([name, kind]) => [name, [kind]])),
-      // The group changes over when the third joins, and back when it has left.
-      "VerifiableConsumer, one of three by the other protocol": [classic!, classic!, consumer!],
+      // The group switches protocols when the third member joins, and back when it leaves.
+      "VerifiableConsumer, one of three members uses the consumer protocol": [classic!, classic!, consumer!],
     };
     for (const [name, kinds] of Object.entries(stories)) {
       if (typeof given.client === "string" && !name.includes(given.client)) continue;
@@ -30,7 +30,7 @@ await against(
   {
     settings: {
       "group.initial.rebalance.delay.ms": "0",
-      // So that a killed member is missed soon, by both protocols.
+      // Detect a killed member quickly with either protocol.
       "group.consumer.session.timeout.ms": "6000",
       "group.consumer.min.session.timeout.ms": "6000",
       "group.consumer.heartbeat.interval.ms": "1000",

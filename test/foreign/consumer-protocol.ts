@@ -1,6 +1,6 @@
-// Groups of the consumer protocol (KIP-848) under Apache Kafka's command-line tools, each run against
-// Gofka and against real Kafka 4.3.1; the answers must be the same. Then Apache's DumpLogSegments reads
-// what the group has left in the offsets topic. `--left kafka` compares Kafka with itself.
+// Runs Apache Kafka's command-line tools on consumer protocol (KIP-848) groups against Gofka and
+// Kafka 4.3.1 and requires the same output. DumpLogSegments then reads the group's records in the
+// offsets topic. `--left kafka` compares Kafka with itself.
 //
 //   node test/foreign/consumer-protocol.ts [--left gofka|kafka] [--only WORD] [--show]
 
@@ -35,7 +35,7 @@ const { values: given } = parseArgs({
 const topic = "protocol-topic";
 const byConsumer = ["--command-property", "group.protocol=consumer"];
 
-/** Ids are chance, columns are as wide as the ids in them. */
+/** Masks random ids, and column widths, which depend on them. */
 const alike = (text: string): string =>
   text
     .replaceAll(/(?<![\w-])[\w-]{22}(?![\w-])/g, (id) => (/[A-Z]/.test(id) ? "ID" : id))
@@ -79,7 +79,7 @@ const begun: readonly Step[] = [
     { input: records },
   ),
   consume(
-    "of the consumer protocol",
+    "with the consumer protocol",
     [
       ...["--topic", topic, "--group", "g1", "--from-beginning", "--max-messages", "30"],
       ...["--timeout-ms", "20000", ...byConsumer],
@@ -87,8 +87,8 @@ const begun: readonly Step[] = [
     { expect: /value 29/ },
   ),
   groups("list by type", ["--list", "--type"], { expect: /g1 +Consumer/ }),
-  groups("list of one type", ["--list", "--type", "consumer"], { expect: /g1/ }),
-  groups("list of another type", ["--list", "--type", "classic"]),
+  groups("list consumer groups only", ["--list", "--type", "consumer"], { expect: /g1/ }),
+  groups("list classic groups only", ["--list", "--type", "classic"]),
   groups("list by state", ["--list", "--state"], { expect: /g1 +Empty/ }),
   groups("describe", ofGroup("g1"), { expect: /protocol-topic/ }),
   groups("describe state", [...ofGroup("g1"), "--state"], { expect: /Empty/ }),
@@ -97,36 +97,36 @@ const begun: readonly Step[] = [
   }),
   groups("describe members", [...ofGroup("g1"), "--members", "--verbose"]),
   listing("by type", ["--list", "--group-type", "consumer"], { expect: /g1/ }),
-  configs("a group's session timeout", set("consumer.session.timeout.ms=50000")),
-  configs("a group's configs", [...ofConfig, "--describe"], { expect: /50000/ }),
-  configs("below the bound", set("consumer.session.timeout.ms=1"), { expect: /greater/ }),
-  configs("above the bound", set("consumer.heartbeat.interval.ms=60000"), { expect: /less/ }),
-  configs("no number", set("consumer.session.timeout.ms=soon"), { expect: /Not a number/ }),
-  configs("a key nobody knows", set("session.timeout.ms=50000"), { expect: /Unknown/ }),
-  configs("back to the default", [
+  configs("set a group's session timeout", set("consumer.session.timeout.ms=50000")),
+  configs("describe a group's configs", [...ofConfig, "--describe"], { expect: /50000/ }),
+  configs("a value below the minimum", set("consumer.session.timeout.ms=1"), { expect: /greater/ }),
+  configs("a value above the maximum", set("consumer.heartbeat.interval.ms=60000"), { expect: /less/ }),
+  configs("a value that isn't a number", set("consumer.session.timeout.ms=soon"), { expect: /Not a number/ }),
+  configs("an unknown key", set("session.timeout.ms=50000"), { expect: /Unknown/ }),
+  configs("delete the override", [
     ...[...ofConfig, "--alter", "--delete-config", "consumer.session.timeout.ms"],
   ]),
-  configs("nothing of its own", [...ofConfig, "--describe"]),
+  configs("describe without overrides", [...ofConfig, "--describe"]),
 ];
 
 const whileRead: readonly Step[] = [
   groups("list by state, with members", ["--list", "--state"], { expect: /live +Stable/ }),
   groups("describe, with members", ofGroup("live"), { expect: /console-consumer/ }),
-  groups("describe all of the offsets", [...ofGroup("live"), "--offsets", "--verbose"]),
+  groups("describe offsets, verbose", [...ofGroup("live"), "--offsets", "--verbose"]),
   groups("describe state, with members", [...ofGroup("live"), "--state", "--verbose"], {
     expect: /Stable/,
   }),
   groups("describe members", [...ofGroup("live"), "--members"], { expect: /console-consumer/ }),
-  groups("describe all of the members", [...ofGroup("live"), "--members", "--verbose"], {
+  groups("describe members, verbose", [...ofGroup("live"), "--members", "--verbose"], {
     expect: /CURRENT-EPOCH/,
   }),
-  groups("reset-offsets while it is read", [
+  groups("reset-offsets of an active group", [
     ...["--reset-offsets", "--group", "live", "--topic", topic, "--to-earliest", "--execute"],
   ]),
-  groups("delete-offsets while it is read", [
+  groups("delete-offsets of an active group", [
     ...["--delete-offsets", "--group", "live", "--topic", topic],
   ]),
-  groups("delete while it is read", ["--delete", "--group", "live"]),
+  groups("delete an active group", ["--delete", "--group", "live"]),
 ];
 
 const ended: readonly Step[] = [
@@ -136,7 +136,7 @@ const ended: readonly Step[] = [
     { expect: /protocol-topic/ },
   ),
   consume(
-    "from where it was reset to",
+    "from the reset offsets",
     [
       ...["--topic", topic, "--group", "g1", "--max-messages", "9", "--timeout-ms", "20000"],
       ...byConsumer,
@@ -148,10 +148,10 @@ const ended: readonly Step[] = [
   }),
   groups("delete", ["--delete", "--group", "g1"], { expect: /successful/ }),
   groups("delete again", ["--delete", "--group", "g1"]),
-  groups("list after that", ["--list"], { expect: /live/ }),
+  groups("list after deleting", ["--list"], { expect: /live/ }),
 ];
 
-/** Two members that read until they are stopped; they have their partitions when it returns. */
+/** Starts two members that read until they're stopped. Returns once both have their partitions. */
 async function startReaders(broker: Broker): Promise<readonly ChildProcess[]> {
   const main = `${tools}.consumer.ConsoleConsumer`;
   const words = ["-Xmx128m", "-XX:+UseSerialGC", "-cp", classPath(), main, ...server(broker)];
@@ -160,7 +160,7 @@ async function startReaders(broker: Broker): Promise<readonly ChildProcess[]> {
   const api = { request: ConsumerGroupDescribeRequest, response: ConsumerGroupDescribeResponse };
   const body = { groupIds: ["live"], includeAuthorizedOperations: false };
   const readers: ChildProcess[] = [];
-  // One after the other, so that epochs are the same everywhere.
+  // Start them one at a time so that both brokers end up with the same epochs.
   for (const count of [1, 2]) {
     readers.push(spawn("java", [...words, ...read], { stdio: "ignore" }));
     await until(`${broker.name}: ${count} members are stable`, async () => {
@@ -171,8 +171,8 @@ async function startReaders(broker: Broker): Promise<readonly ChildProcess[]> {
       return group?.groupState === "Stable" && group.members.length === count;
     });
   }
-  // Their positions are committed every five seconds.
-  await until(`${broker.name}: all is committed`, async () => {
+  // The consumers commit every five seconds.
+  await until(`${broker.name}: all offsets are committed`, async () => {
     const main_ = `${tools}.consumer.group.ConsumerGroupCommand`;
     const { stdout } = await java(main_, [...server(broker), ...ofGroup("live")]);
     const lags = [...stdout.matchAll(/^live\s+\S+\s+\d+\s+\d+\s+\d+\s+(\d+)/gm)];
@@ -181,7 +181,7 @@ async function startReaders(broker: Broker): Promise<readonly ChildProcess[]> {
   return readers;
 }
 
-/** Every record of the offsets topic, as Apache's own decoder understands it. */
+/** Dumps the offsets topic with Apache's decoder. */
 async function dumpOffsets(directory: string): Promise<string> {
   const logs = readdirSync(directory)
     .filter((name) => name.startsWith("__consumer_offsets-"))
@@ -208,7 +208,7 @@ const brokers = [left, right] as const;
 const steps = { before: begun, during: whileRead, after: ended };
 await compareAround({ checks, brokers, given }, steps, startReaders);
 
-/** What the members of g1 have left there, in order; ids, times and Kafka's hash are chance. */
+/** Returns the records of group g1 in order, with ids, times and Kafka's hash masked. */
 function recordsOf(dumped: string): readonly string[] {
   return dumped
     .split("\n")
@@ -222,6 +222,6 @@ await checks.check("DumpLogSegments --offsets-decoder", async () => {
     brokers.map(async ({ dataDirectory }) => recordsOf(await dumpOffsets(dataDirectory))),
   );
   assert.deepEqual(ours, kafkas);
-  return `${ours!.length} records alike`;
+  return `${ours!.length} records match`;
 });
 checks.finish();

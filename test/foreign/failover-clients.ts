@@ -1,6 +1,6 @@
-// Clients of five makes write to topics with three replicas, and groups read them, while the leaders are
-// killed and paused one after another: every record is there once, in order, none that was acknowledged is
-// missing, and the groups go on where they were.
+// Five different clients write to partitions with three replicas, and groups read them, while the
+// leaders are killed and paused in turn. Every acknowledged record must be stored exactly once and
+// in order, and the groups must resume where they left off.
 //
 //   node test/foreign/failover-clients.ts [--rounds 10] [--against gofka|kafka]
 
@@ -77,20 +77,20 @@ try {
       const silences = writers.map(
         (writer) => `${writer.name} ${Math.round(writer.heard.silenceMs)}`,
       );
-      return `longest silences in ms: ${silences.join(", ")}`;
+      return `longest stalls in ms: ${silences.join(", ")}`;
     });
     if (!isWell) break;
   }
   let counts: readonly number[] = [];
-  await checks.check("every record is there once and in order; our groups have all", async () => {
+  await checks.check("every record is stored once, in order, and read by Gofka's consumers", async () => {
     counts = await story.verify(client);
     return writers.map(({ name }, at) => `${name} ${counts[at]}`).join(", ");
   });
   for (const reader of readers) {
-    await checks.check(`a group of ${reader.name} has missed nothing`, async () => {
+    await checks.check(`the ${reader.name} group missed no records`, async () => {
       const isThrough = (): true | undefined =>
         reader.places.every((place, at) => place === counts[at]) || undefined;
-      await until(`${reader.name} has read all`, READ_WITHIN_MS, isThrough).catch(() => undefined);
+      await until(`${reader.name} has read all records`, READ_WITHIN_MS, isThrough).catch(() => undefined);
       assert.deepEqual(reader.wrong, []);
       assert.deepEqual(reader.places, counts);
     });

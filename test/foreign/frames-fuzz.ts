@@ -1,6 +1,6 @@
-// Random and mutated frames over sockets: every API that is served, in every version, its bytes
-// flipped, cut, doubled, its lengths made absurd. The node answers or closes that connection; it
-// stays up, serves the others, and does not grow: what lives in its threads after a collection is flat.
+// Sends random and mutated frames for every supported API and version: flipped, truncated and
+// duplicated bytes, and absurd lengths. The node must respond or close that connection, keep
+// serving other clients, and not leak: its live memory after a collection must stay flat.
 //
 //   node test/foreign/frames-fuzz.ts [--against gofka|kafka] [--frames 10000] [--seed N]
 
@@ -20,7 +20,7 @@ import { against, scratch, whichBroker } from "./harness.ts";
 import { isHealthy, RawConnection } from "./raw-connection.ts";
 import { servedApis } from "./served-apis.ts";
 
-/** Reaches this far into a frame: its length, its header, the first lengths of its body. */
+/** Covers a frame's length, its header and the first lengths in its body. */
 const headBytes = 40;
 const absurdLengths = [-1, -2, 0, 1, 0x7fff_ffff, -0x8000_0000, 0x0640_0000, 65_536];
 
@@ -40,7 +40,9 @@ const frameCount = Number(given.frames);
 const random = new Prng(seed, "frames");
 const below = (limit: number): number => random.uint32() % limit;
 
-/** Whole requests, every served API in every version, with values drawn from the declarations. */
+/**
+ * Well-formed requests for every supported API and version, with values generated from the schemas.
+ */
 function wellFormed(connection: RawConnection): readonly Uint8Array[] {
   const served = apis.filter((api: Api) => servedApis.includes(api.name));
   return served.flatMap(({ request }) => {
@@ -125,15 +127,15 @@ async function flood(
   await Promise.all(Array.from({ length: 12 }, worker));
 }
 
-/** What lives in all threads of the node, in MiB. */
+/** Live memory of all the node's threads, in MiB. */
 async function liveMiB({ pid }: Broker): Promise<number> {
   rmSync(liveDirectory, { recursive: true, force: true });
   mkdirSync(liveDirectory);
   process.kill(pid, "SIGUSR2");
-  // The main thread's, and that of the worker.
+  // One file from the main thread and one from the worker.
   for (const name of ["live-0.txt", "live-1.txt"]) {
     for (let waits = 0; !existsSync(join(liveDirectory, name)); waits++) {
-      if (waits > 600) throw new Error(`no ${name} after half a minute`);
+      if (waits > 600) throw new Error(`no ${name} after 30 seconds`);
       await sleep(50);
     }
   }
@@ -146,8 +148,8 @@ async function fuzz(checks: Checks, bootstrap: string, broker: Broker | undefine
   const healthy = await RawConnection.open(bootstrap);
   const frames = wellFormed(healthy);
   const counts = { answered: 0, closed: 0, silent: 0 };
-  console.log(`seed ${seed}; ${frames.length} well-formed frames to begin with`);
-  // The first fifth warms the node up: compiled code and pools are no leak.
+  console.log(`seed ${seed}; starting from ${frames.length} well-formed frames`);
+  // The first fifth warms up the node, so that compiled code and pools don't look like a leak.
   const warm = Math.floor(frameCount / 5);
   await checks.check(`${warm} frames to warm up`, () => flood(bootstrap, frames, warm, counts));
   const gofka = broker !== undefined && whichBroker() === "gofka" ? broker : undefined;
@@ -156,7 +158,7 @@ async function fuzz(checks: Checks, bootstrap: string, broker: Broker | undefine
     await flood(bootstrap, frames, frameCount - warm, counts);
     return JSON.stringify(counts);
   });
-  await checks.check("the node is up and serves others", async () => {
+  await checks.check("the node still serves other clients", async () => {
     await isHealthy(healthy);
     await isHealthy(await RawConnection.open(bootstrap));
   });

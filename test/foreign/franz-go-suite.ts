@@ -1,6 +1,6 @@
-// franz-go's own test suite: TestGroupETL three times (a chain of groups, each way of assigning, members
-// that come and go all the time), then every other test that needs no share groups; transactions have a runner of
-// their own (franz-go-transactions.ts).
+// Runs franz-go's own test suite. TestGroupETL runs three times: a chain of groups with every
+// assignor and constant membership changes. Then come all other tests, except those for share
+// groups and transactions (see franz-go-transactions.ts).
 //
 //   node test/foreign/franz-go-suite.ts [--against gofka|kafka] [--replicas 3]
 
@@ -13,10 +13,10 @@ const { values: given } = parseArgs({
   strict: false,
   options: { replicas: { type: "string", default: "1" } },
 });
-/** With more than one there are three nodes. */
+/** More than one replica starts a three-node cluster. */
 const replicas = Number(given.replicas);
 
-/** What is left out, and why. */
+/** Share groups aren't supported, and transactions have their own runner. */
 const leftOut = ["Share", "Txn"];
 const EXPECTED_PASSES = 130;
 
@@ -41,7 +41,7 @@ async function suiteAgainst(checks: Checks, bootstrap: string): Promise<void> {
     );
     if (failed!.length > 0) throw new Error(`failed: ${failed!.join(" ")}`);
     if (passed!.length < EXPECTED_PASSES) throw new Error(output.slice(-3_000));
-    return `${passed!.length} passed, skipped by themselves: ${left!.join(" ")}`;
+    return `${passed!.length} passed; skipped by the suite: ${left!.join(" ")}`;
   });
 }
 

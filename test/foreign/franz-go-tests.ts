@@ -6,7 +6,7 @@ import { run } from "./harness.ts";
 const folder = join(import.meta.dirname, "../../bench/load");
 const suite = "github.com/twmb/franz-go/pkg/kgo";
 
-/** `words` are for `go test`; what it has said. */
+/** Runs `go test` with the arguments in `words` and returns its output. */
 export async function goTest(
   bootstrap: string,
   replicas: number,
@@ -24,7 +24,7 @@ export async function goTest(
   return `${stdout}\n${stderr}`;
 }
 
-/** Names of tests, not of their parts, by how they ended. */
+/** Returns the names of the top-level tests with the given result. */
 export function ended(output: string, how: "PASS" | "FAIL" | "SKIP"): string[] {
   return [...output.matchAll(new RegExp(`^--- ${how}: (\\S+)`, "gm"))].map((match) => match[1]!);
 }

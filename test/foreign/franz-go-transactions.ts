@@ -1,5 +1,6 @@
-// franz-go's TestTxnEtl three times: chains of groups that consume, transform and produce in transactions, each way of
-// assigning, while members come and go; every record has to come out once.
+// Runs franz-go's TestTxnEtl three times. Chains of groups consume, transform and produce in
+// transactions, with every assignor, while members join and leave. Every record must come out
+// exactly once.
 //
 //   node test/foreign/franz-go-transactions.ts [--against gofka|kafka]
 

@@ -1,5 +1,6 @@
-// franz-go (bench/load, Go): 100,000 numbered records with the client's defaults to six partitions,
-// read back by assignment and compared byte for byte; then every codec, every acks.
+// Tests franz-go (bench/load). Produces 100,000 numbered records to six partitions with the
+// client's defaults, reads them back and compares them byte for byte. Repeats with every codec and
+// acks setting.
 
 import { load } from "../../bench/load.ts";
 import type { Verified } from "../../bench/load.ts";

@@ -1,5 +1,5 @@
-// What Apache's tools for groups are asked to do, as data: group-tools.ts runs every step against two
-// brokers and compares the answers.
+// Invocations of Apache's group tools. group-tools.ts runs each step against two brokers and
+// compares the output.
 
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
@@ -9,16 +9,16 @@ import { scratch } from "./harness.ts";
 import type { Step } from "./side-by-side.ts";
 
 const topic = "group-topic";
-/** Members of this group are alive while the steps of `whileRead` run. */
+/** This group has live members during the `whileRead` steps. */
 export const liveGroup = "live";
 export const liveTopic = topic;
 
-/** Ids are chance, columns are as wide as the ids in them. */
+/** Masks random ids, and column widths, which depend on them. */
 const alike = (text: string): string =>
   text
     .replaceAll(/\b(consumer-[\w-]+?-1|console-consumer)-[0-9a-f-]{36}/g, "$1-ID")
     .replaceAll(/\b\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d\.\d+[Z+\d:-]*/g, "TIME")
-    // In the order of a hash.
+    // Java prints these in hash order.
     .replaceAll(/(Valid (?:states|types) are:) .*/g, "$1 ...")
     .replaceAll(/[ \t]+/g, " ");
 
@@ -88,7 +88,7 @@ const reading: readonly Step[] = [
     ],
     input: records,
   },
-  groups("list when there is none", ["--list"]),
+  groups("list with no groups", ["--list"]),
   consoleConsumer(
     "--group from the beginning",
     ["--topic", topic, "--group", "g1", "--from-beginning", "--max-messages", "30"],
@@ -106,7 +106,7 @@ const reading: readonly Step[] = [
       ...[...server(broker), "--topic", topic, "--group", "perf", "--num-records", "30"],
       "--hide-header",
     ],
-    // Start and end, MB, MB/s, records, records/s and four times; the count is what must be equal.
+    // Keep only the record count: the other columns are times, sizes and rates.
     normalise: (text) => text.replaceAll(/^.*?, .*?, [\d.]+, [\d.]+, (\d+), .*$/gm, "read $1"),
     expect: /\b30\b/,
   },
@@ -115,16 +115,16 @@ const reading: readonly Step[] = [
 const looking: readonly Step[] = [
   groups("list", ["--list"], { expect: /^g1$/m }),
   groups("list by state", ["--list", "--state"], { expect: /g1 +Empty/ }),
-  groups("list those in one state", ["--list", "--state", "Empty"], { expect: /g1/ }),
-  groups("list those in another state", ["--list", "--state", "Stable"]),
+  groups("list Empty groups", ["--list", "--state", "Empty"], { expect: /g1/ }),
+  groups("list Stable groups", ["--list", "--state", "Stable"]),
   groups("list by type", ["--list", "--type"], { expect: /g1 +Classic/ }),
-  groups("list of one type", ["--list", "--type", "classic"], { expect: /g1/ }),
-  groups("list in no such state", ["--list", "--state", "Asleep"], { expect: /[Ss]tate/ }),
+  groups("list classic groups", ["--list", "--type", "classic"], { expect: /g1/ }),
+  groups("list with an unknown state", ["--list", "--state", "Asleep"], { expect: /[Ss]tate/ }),
   groups("describe", ["--describe", "--group", "g1"], { expect: /group-topic/ }),
   groups("describe state", ["--describe", "--group", "g1", "--state"], { expect: /Empty/ }),
   groups("describe members", ["--describe", "--group", "g1", "--members"]),
   groups("describe all", ["--describe", "--all-groups"], { expect: /perf/ }),
-  groups("describe one that is not there", ["--describe", "--group", "absent"], {
+  groups("describe a missing group", ["--describe", "--group", "absent"], {
     expect: /absent/,
   }),
   listing("all", [], { expect: /g1/ }),
@@ -135,39 +135,39 @@ const looking: readonly Step[] = [
 ];
 
 const resetting: readonly Step[] = [
-  reset("to earliest, dry", ["--to-earliest", "--dry-run"], { expect: / 0\b/ }),
-  reset("to latest, dry", ["--to-latest"], { expect: /group-topic/ }),
-  reset("to current, dry", ["--to-current", "--dry-run"]),
-  reset("to an offset, dry", ["--to-offset", "2", "--dry-run"], { expect: / 2\b/ }),
-  reset("to an offset past the end, dry", ["--to-offset", "1000", "--dry-run"]),
-  reset("by a shift, dry", ["--shift-by", "-3", "--dry-run"]),
-  reset("by a shift past the start, dry", ["--shift-by", "-1000", "--dry-run"]),
-  reset("to a time, dry", ["--to-datetime", "2020-01-01T00:00:00.000", "--dry-run"]),
-  reset("by a duration, dry", ["--by-duration", "PT1H", "--dry-run"]),
-  reset("of one partition, dry", ["--topic", `${topic}:1`, "--to-earliest", "--dry-run"]),
-  reset("of all topics, dry", ["--all-topics", "--to-earliest", "--dry-run"]),
+  reset("to earliest, dry run", ["--to-earliest", "--dry-run"], { expect: / 0\b/ }),
+  reset("to latest, dry run", ["--to-latest"], { expect: /group-topic/ }),
+  reset("to current, dry run", ["--to-current", "--dry-run"]),
+  reset("to an offset, dry run", ["--to-offset", "2", "--dry-run"], { expect: / 2\b/ }),
+  reset("to an offset past the end, dry run", ["--to-offset", "1000", "--dry-run"]),
+  reset("by a shift, dry run", ["--shift-by", "-3", "--dry-run"]),
+  reset("by a shift past the start, dry run", ["--shift-by", "-1000", "--dry-run"]),
+  reset("to a time, dry run", ["--to-datetime", "2020-01-01T00:00:00.000", "--dry-run"]),
+  reset("by a duration, dry run", ["--by-duration", "PT1H", "--dry-run"]),
+  reset("for one partition, dry run", ["--topic", `${topic}:1`, "--to-earliest", "--dry-run"]),
+  reset("for all topics, dry run", ["--all-topics", "--to-earliest", "--dry-run"]),
   reset("exported", ["--to-offset", "1", "--export"], { expect: /group-topic/ }),
-  reset("from a file, dry", ["--from-file", plan(), "--dry-run"], { expect: /group-topic/ }),
+  reset("from a file, dry run", ["--from-file", plan(), "--dry-run"], { expect: /group-topic/ }),
   groups("describe: dry runs change nothing", ["--describe", "--group", "g1"]),
   reset("by a shift", ["--shift-by", "-3", "--execute"]),
-  groups("describe what is behind", ["--describe", "--group", "g1"], { expect: /group-topic/ }),
+  groups("describe the lag after the shift", ["--describe", "--group", "g1"], { expect: /group-topic/ }),
   reset("from a file", ["--from-file", plan(), "--execute"], { expect: / 3\b/ }),
   reset("to a time", ["--to-datetime", "2020-01-01T00:00:00.000", "--execute"]),
   consoleConsumer(
-    "reads again from where it was reset to",
+    "reads from the reset offsets",
     ["--topic", topic, "--group", "g1", "--max-messages", "30"],
     { expect: /value 29/ },
   ),
-  groups("reset of a group that is not there", [
+  groups("reset-offsets for a missing group", [
     ...["--reset-offsets", "--group", "new", "--topic", topic, "--to-earliest", "--execute"],
   ]),
-  groups("describe what a reset has made", ["--describe", "--group", "new"], {
+  groups("describe the group that the reset created", ["--describe", "--group", "new"], {
     expect: /group-topic/,
   }),
-  reset("of a topic that is not there", ["--topic", "absent", "--to-earliest", "--execute"]),
+  reset("for a missing topic", ["--topic", "absent", "--to-earliest", "--execute"]),
 ];
 
-/** While two members of `live` are reading. */
+/** These steps run while two members of `live` are consuming. */
 export const whileRead: readonly Step[] = [
   groups("list by state, with members", ["--list", "--state"], { expect: /live +Stable/ }),
   groups("describe, with members", ["--describe", "--group", liveGroup], {
@@ -180,21 +180,21 @@ export const whileRead: readonly Step[] = [
     expect: /console-consumer/,
   }),
   groups(
-    "describe members, more of them",
+    "describe members, verbose",
     ["--describe", "--group", liveGroup, "--members", "--verbose"],
     { expect: /group-topic/ },
   ),
   groups(
-    "reset-offsets while it is read",
+    "reset-offsets of an active group",
     ["--reset-offsets", "--group", liveGroup, "--topic", topic, "--to-earliest", "--execute"],
     { expect: /Stable|inactive/ },
   ),
   groups(
-    "delete-offsets while it is read",
+    "delete-offsets of an active group",
     ["--delete-offsets", "--group", liveGroup, "--topic", topic],
     { expect: /GroupSubscribedToTopic|subscribed/ },
   ),
-  groups("delete while it is read", ["--delete", "--group", liveGroup], {
+  groups("delete an active group", ["--delete", "--group", liveGroup], {
     expect: /GroupNotEmpty/,
   }),
 ];
@@ -203,19 +203,19 @@ const removing: readonly Step[] = [
   groups("delete-offsets", ["--delete-offsets", "--group", "g1", "--topic", `${topic}:0,1`], {
     expect: /Successful/,
   }),
-  groups("describe what is left", ["--describe", "--group", "g1"], { expect: /group-topic/ }),
-  groups("delete-offsets of a topic that is not there", [
+  groups("describe the remaining offsets", ["--describe", "--group", "g1"], { expect: /group-topic/ }),
+  groups("delete-offsets for a missing topic", [
     ...["--delete-offsets", "--group", "g1", "--topic", "absent"],
   ]),
-  groups("delete-offsets of a group that is not there", [
+  groups("delete-offsets for a missing group", [
     ...["--delete-offsets", "--group", "absent", "--topic", topic],
   ]),
   groups("delete", ["--delete", "--group", "g1"], { expect: /g1/ }),
   groups("delete again", ["--delete", "--group", "g1"], { expect: /g1/ }),
   groups("delete all", ["--delete", "--all-groups"], { expect: /perf/ }),
-  groups("list after that", ["--list"]),
+  groups("list after deleting", ["--list"]),
 ];
 
-/** In an order that matters. */
+/** Order matters: later steps use what earlier steps created. */
 export const beforeRead: readonly Step[] = [...reading, ...looking, ...resetting];
 export const afterRead: readonly Step[] = removing;

@@ -1,5 +1,5 @@
-// Apache Kafka's command-line tools for groups, each run against Gofka and against real Kafka 4.3.1; the
-// answers must be the same. `--left kafka` compares Kafka with itself, which qualifies the steps.
+// Runs Apache Kafka's group tools against Gofka and Kafka 4.3.1 and requires the same output.
+// `--left kafka` compares Kafka with itself, to validate the steps.
 //
 //   node test/foreign/group-tools.ts [--left gofka|kafka] [--only WORD] [--show]
 
@@ -25,7 +25,7 @@ const { values: given } = parseArgs({
   },
 });
 
-/** Two members that read until they are stopped; they are assigned their partitions when it returns. */
+/** Starts two members that read until they're stopped. Returns once both have their partitions. */
 async function startReaders(broker: Broker): Promise<readonly ChildProcess[]> {
   const main = `${tools}.consumer.ConsoleConsumer`;
   const words = ["-Xmx128m", "-XX:+UseSerialGC", "-cp", classPath(), main, ...server(broker)];
@@ -39,12 +39,12 @@ async function startReaders(broker: Broker): Promise<readonly ChildProcess[]> {
     if (group?.state === "Stable" && group.members.length === 2) break;
     if (performance.now() > deadline) throw new Error(`${broker.name}: ${JSON.stringify(group)}`);
   }
-  // Their positions are committed every five seconds.
+  // The consumers commit every five seconds.
   for (const deadline = performance.now() + 30_000; ; await sleep(200)) {
     const [fetched] = await admin.fetchOffsets({ groupId: liveGroup, topics: [liveTopic] });
     const total = fetched!.partitions.reduce((sum, { offset }) => sum + Number(offset), 0);
     if (total >= 30) break;
-    if (performance.now() > deadline) throw new Error(`${broker.name}: nothing is committed`);
+    if (performance.now() > deadline) throw new Error(`${broker.name}: the offsets weren't committed in time`);
   }
   await admin.disconnect();
   return readers;

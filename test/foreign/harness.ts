@@ -1,9 +1,9 @@
-// What the runners of foreign clients share: a broker to run against (a Gofka node from the sources,
-// a real Kafka, or one that is up already), checks that are counted, and child processes.
+// Shared by the third-party client runners: a broker to run against (Gofka from source, Apache
+// Kafka, or one that's already running), counted checks, and child processes.
 //
 //   node test/foreign/kcat.ts [--against gofka|kafka] [--bootstrap HOST:PORT] [--workers N]
 //
-// Every runner is first held against real Kafka: what fails there is a fault of the runner.
+// Run a new runner against Kafka first. A failure there is a bug in the runner.
 
 import { spawn } from "node:child_process";
 import { mkdtempSync, rmSync } from "node:fs";
@@ -20,7 +20,7 @@ export type Finished = {
   readonly stderr: string;
 };
 
-/** Runs a program to its end; its input is closed after `input`. */
+/** Runs a program until it exits. Writes `input` to its stdin and then closes it. */
 export function run(
   command: string,
   words: readonly string[],
@@ -37,7 +37,7 @@ export function run(
   const errors: Buffer[] = [];
   child.stdout.on("data", (chunk: Buffer) => out.push(chunk));
   child.stderr.on("data", (chunk: Buffer) => errors.push(chunk));
-  // A program may end before it has read everything.
+  // The program may exit before reading all of its input.
   child.stdin.on("error", () => undefined);
   child.stdin.end(options.input ?? "");
   child.on("error", (error) => resolve({ code: null, stdout: "", stderr: String(error) }));
@@ -67,7 +67,7 @@ export class Checks {
   private passed = 0;
   private readonly failed: string[] = [];
 
-  /** Runs one named check; a thrown error fails it and the next goes on. */
+  /** Runs a named check. A thrown error fails this check without stopping the run. */
   async check(name: string, body: () => Promise<string | void> | string | void): Promise<boolean> {
     const startedMs = performance.now();
     try {
@@ -84,7 +84,7 @@ export class Checks {
     }
   }
 
-  /** Prints the counts; sets the exit code. */
+  /** Prints the totals and sets the exit code. */
   finish(): void {
     console.log(`${this.passed} passed, ${this.failed.length} failed`);
     for (const name of this.failed) console.log(`  failed: ${name}`);
@@ -98,9 +98,9 @@ export type StartOptions = {
   readonly settings?: Readonly<Record<string, string>>;
   readonly directory?: string;
   readonly port?: number;
-  /** Of a new Kafka: what `format --feature` takes. */
+  /** Kafka only: values for `format --feature`. */
   readonly features?: readonly string[];
-  /** Of a Gofka node: words for Node itself, and its environment. */
+  /** Gofka only: arguments for Node itself, and extra environment variables. */
   readonly nodeArguments?: readonly string[];
   readonly environment?: Readonly<Record<string, string>>;
 };
@@ -140,12 +140,12 @@ export function startBroker(which: Which, options: StartOptions = {}): Promise<B
 
 export function whichBroker(): Which {
   if (given.against !== "gofka" && given.against !== "kafka") {
-    throw new Error(`--against ${String(given.against)}: gofka or kafka`);
+    throw new Error(`--against ${String(given.against)}: expected gofka or kafka`);
   }
   return given.against;
 }
 
-/** Runs the checks against the broker that the command line names, and stops it if it was ours. */
+/** Runs the checks against the broker chosen on the command line. Stops it if we started it. */
 export async function against(
   body: (checks: Checks, bootstrap: string, broker: Broker | undefined) => Promise<void>,
   options: StartOptions = {},
@@ -163,7 +163,7 @@ export async function against(
   } finally {
     const code = await broker.stop();
     if (broker.name === "gofka") {
-      await checks.check("the node stops in good order", () => {
+      await checks.check("the node shuts down cleanly", () => {
         if (code !== 0) throw new Error(`exit code ${code}\n${broker.output().slice(-2_000)}`);
       });
     }
@@ -171,7 +171,7 @@ export async function against(
   checks.finish();
 }
 
-/** A topic name that no other run has used. */
+/** Counter that makes `freshName` unique within this process. */
 let names = 0;
 export function freshName(stem: string): string {
   return `${stem}-${process.pid}-${++names}`;

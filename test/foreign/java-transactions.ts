@@ -1,4 +1,4 @@
-// Transactions of Java's clients 4.3.1: java/Transactions.java.
+// Tests transactions with the Java client 4.3.1: see java/Transactions.java.
 
 import assert from "node:assert/strict";
 import { join } from "node:path";
@@ -9,7 +9,7 @@ const source = join(import.meta.dirname, "java/Transactions.java");
 const quiet = "-Dorg.slf4j.simpleLogger.defaultLogLevel=error";
 
 await against(async (checks, bootstrap) => {
-  await checks.check("commit, abort, a fenced producer, offsets of a group", async () => {
+  await checks.check("commits, aborts, fences a producer and commits group offsets", async () => {
     const words = [quiet, "-cp", classPath(), source, bootstrap, freshName("java")];
     const said = await must("java", words, { timeoutMs: 120_000 });
     const steps = said.trim().split("\n");

@@ -1,6 +1,6 @@
-// Kafka Streams' word count with exactly_once_v2, while its application and the node are killed again and again. Every
-// count of every word is written, so a word that was written n times is read as 1, 2, ... n: a gap is a lost record, a
-// number that comes twice a record that counted twice.
+// Runs Kafka Streams' word count with exactly_once_v2 while the application and the node are killed
+// repeatedly. Every intermediate count is written, so a word sent n times must appear as 1, 2, ...
+// n. A gap means a lost record, and a repeat means a record was counted twice.
 //
 //   node test/foreign/kafka-streams.ts [--against gofka|kafka] [--kills 10]
 
@@ -39,7 +39,7 @@ let broker = await startBroker(which, { directory, port });
 const source = join(import.meta.dirname, "kafka-streams/WordCount.java");
 await must("javac", ["-cp", classPath(), "-d", scratch, source]);
 
-/** An application; resolves when it processes. */
+/** Starts the application. Resolves once it's in the RUNNING state. */
 async function startApplication(): Promise<ChildProcess> {
   const jvm = ["-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-Xmx256m"];
   const main = ["-cp", `${classPath()}:${scratch}`, "WordCount", broker.bootstrap, stateDirectory];
@@ -48,10 +48,10 @@ async function startApplication(): Promise<ChildProcess> {
     createInterface({ input: child.stdout }).on("line", (line) => {
       if (line === "RUNNING") resolve();
     });
-    child.once("exit", (code) => reject(new Error(`the application ended with ${code}`)));
+    child.once("exit", (code) => reject(new Error(`the application exited with ${code}`)));
   });
   const tooLate = sleep(WITHIN_MS, undefined, { ref: false }).then(() => {
-    throw new Error("the application does not process");
+    throw new Error("the application didn't reach RUNNING in time");
   });
   await Promise.race([isRunning, tooLate]);
   return child;
@@ -69,7 +69,9 @@ for (const name of ["lines", "counts"]) await client.createTopic({ name, partiti
 
 const written = new Map<string, number>();
 let isOver = false;
-/** Goes on over all kills: our producer is idempotent, and what is refused for good ends the run. */
+/**
+ * Produces throughout all the kills. The producer is idempotent, and a fatal error ends the run.
+ */
 async function write(): Promise<void> {
   const producer = client.producer({ attemptsMax: 10_000 });
   for (let n = 0; !isOver; n++) {
@@ -80,7 +82,7 @@ async function write(): Promise<void> {
   }
 }
 
-/** What was counted, in the order of each word's partition. */
+/** Returns each word's committed counts, in log order. */
 async function counted(): Promise<Map<string, number[]>> {
   const places = Array.from({ length: PARTITIONS }, async (_, partition) => {
     const until = await client.offsetAt("counts", partition, -1);
@@ -102,7 +104,7 @@ process.once("exit", () => application.kill("SIGKILL"));
 for (let kill = 1; kill <= Number(given.kills); kill++) {
   const isNode = kill % 2 === 0;
   const passed = await checks.check(
-    `kill ${kill}, of the ${isNode ? "node" : "application"}`,
+    `kill ${kill}: the ${isNode ? "node" : "application"}`,
     async () => {
       await sleep(500 + ((kill * 617) % 3_000));
       if (isNode) {
@@ -119,7 +121,7 @@ for (let kill = 1; kill <= Number(given.kills); kill++) {
 isOver = true;
 await writing;
 
-await checks.check("every word is counted once, and in order", async () => {
+await checks.check("every word is counted exactly once, in order", async () => {
   const total = [...written.values()].reduce((sum, count) => sum + count, 0);
   const untilMs = performance.now() + WITHIN_MS;
   for (;;) {

@@ -1,5 +1,5 @@
-// Transactions of kafkajs 2.2, which speaks their first protocol (Produce 7): commit, abort, a fenced producer, offsets of a
-// group.
+// Tests transactions with kafkajs 2.2, which uses the original transaction protocol (Produce 7):
+// commit, abort, fencing and group offsets.
 
 import assert from "node:assert/strict";
 import { setTimeout as sleep } from "node:timers/promises";
@@ -8,7 +8,10 @@ import { Kafka, logLevel } from "kafkajs";
 import { against, freshName } from "./harness.ts";
 import { committedValues } from "./transaction-steps.ts";
 
-/** Kafka begins no transaction before all have heard of the end of the last; kafkajs does not ask twice. */
+/**
+ * Retries on CONCURRENT_TRANSACTIONS, which kafkajs doesn't. Kafka returns it until the previous
+ * transaction's markers are written.
+ */
 async function whenFree(ask: () => Promise<void>): Promise<void> {
   for (;;) {
     try {
@@ -44,7 +47,7 @@ await against(async (checks, bootstrap) => {
     return topic;
   };
 
-  await checks.check("what is committed is read, what is aborted is not", async () => {
+  await checks.check("consumers read committed records and skip aborted ones", async () => {
     const topic = await topicOf();
     const producer = await connect(topic);
     for (const [value, isCommit] of [
@@ -59,7 +62,7 @@ await against(async (checks, bootstrap) => {
     assert.deepEqual(await committedValues(bootstrap, topic), ["a", "b"]);
   });
 
-  await checks.check("a later producer of the id fences the one before", async () => {
+  await checks.check("a new producer fences the old one with the same transactional id", async () => {
     const topic = await topicOf();
     const older = await connect(topic);
     const open = await older.transaction();
@@ -77,11 +80,11 @@ await against(async (checks, bootstrap) => {
     return type;
   });
 
-  await checks.check("offsets of a group count with the transaction", async () => {
+  await checks.check("group offsets commit and abort with the transaction", async () => {
     const topic = await topicOf();
     const producer = await connect(topic);
     const groupId = freshName("group");
-    // A new Kafka takes a moment until the coordinators are there, and kafkajs does not ask twice.
+    // A fresh Kafka takes a moment to load its coordinators, and kafkajs doesn't retry.
     const committedOffset = async (): Promise<string | undefined> => {
       const fetched = await admin.fetchOffsets({ groupId, topics: [topic] }).catch(() => []);
       return fetched[0]?.partitions[0]?.offset;

@@ -1,5 +1,6 @@
-// kafkajs 2.2: 100,000 records with its defaults to six partitions, read back by kcat and compared;
-// then its admin client. It negotiates old versions (Produce 7, Fetch 11, Metadata 6).
+// Tests kafkajs 2.2. Produces 100,000 records to six partitions with its defaults, reads them back
+// with kcat, then exercises the admin client. kafkajs negotiates old versions (Produce 7, Fetch 11,
+// Metadata 6).
 
 import assert from "node:assert/strict";
 import { Kafka, logLevel } from "kafkajs";
@@ -18,13 +19,13 @@ await against(async (checks, bootstrap) => {
   await admin.connect();
   const topic = freshName("kafkajs");
 
-  await checks.check("creates a topic of six partitions", async () => {
+  await checks.check("creates a topic with six partitions", async () => {
     assert.equal(await admin.createTopics({ topics: [{ topic, numPartitions: 6 }] }), true);
     const { topics } = await admin.fetchTopicMetadata({ topics: [topic] });
     assert.equal(topics[0]?.partitions.length, 6);
   });
 
-  await checks.check(`produces ${recordCount} records, kcat reads the same back`, async () => {
+  await checks.check(`produces ${recordCount} records that kcat reads back`, async () => {
     const producer = kafka.producer();
     await producer.connect();
     const values = Array.from({ length: recordCount }, (_, i) => `${i} ${"x".repeat(i % 100)}`);
@@ -40,7 +41,7 @@ await against(async (checks, bootstrap) => {
     assert.deepEqual(read.toSorted(byNumber), values);
   });
 
-  await checks.check("gzip, keys and headers", async () => {
+  await checks.check("produces with gzip, keys and headers", async () => {
     const zipped = freshName("kafkajs");
     const producer = kafka.producer({ idempotent: true, maxInFlightRequests: 1 });
     await producer.connect();
@@ -53,7 +54,7 @@ await against(async (checks, bootstrap) => {
     assert.deepEqual([read["key"], read["payload"], read["headers"]], ["k", "v", ["trace", "1"]]);
   });
 
-  await checks.check("offsets, also by time, and deletion of records", async () => {
+  await checks.check("lists offsets, looks them up by time, and deletes records", async () => {
     const offsets = await admin.fetchTopicOffsets(topic);
     const total = offsets.reduce((sum, { high, low }) => sum + Number(high) - Number(low), 0);
     assert.equal(total, recordCount);
@@ -66,7 +67,7 @@ await against(async (checks, bootstrap) => {
     assert.equal(emptied.low, high);
   });
 
-  await checks.check("configs, partitions, deletion", async () => {
+  await checks.check("alters configs, adds partitions and deletes the topic", async () => {
     const resource = { type: 2, name: topic };
     const altered = { ...resource, configEntries: [{ name: "retention.ms", value: "600000" }] };
     await admin.alterConfigs({ validateOnly: false, resources: [altered] });

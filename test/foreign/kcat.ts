@@ -1,5 +1,5 @@
-// kcat (Debian's, on librdkafka 2.0): produce and consume with every codec, keys, headers, nulls;
-// -L -J, -Q, -o s@TIMESTAMP, the special offsets.
+// Tests kcat (Debian's build, librdkafka 2.0): producing and consuming with every codec, keys,
+// headers and nulls, plus -L -J, -Q, -o s@TIMESTAMP and the special offsets.
 
 import assert from "node:assert/strict";
 import { setTimeout as sleep } from "node:timers/promises";
@@ -28,12 +28,12 @@ function linesOf(text: string): readonly string[] {
   return text.split("\n").filter((line) => line !== "");
 }
 
-/** 2,000 lines of differing length, so that batches of every codec hold something to compress. */
+/** 2,000 lines of varying length, so that every codec has something to compress. */
 function manyLines(codec: string): readonly string[] {
   return Array.from({ length: 2_000 }, (_, i) => `${codec} ${i} ${"abc ".repeat(i % 40)}`.trim());
 }
 
-/** kcat's ways against one broker. */
+/** Runs kcat against one broker. */
 class Kcat {
   readonly bootstrap: string;
 
@@ -142,7 +142,7 @@ async function offsetsAndTimes(checks: Checks, kcat: Kcat): Promise<void> {
     assert.equal(await query(a! + 1), `${topic} [0] offset 1`);
     assert.equal(await query(-2), `${topic} [0] offset 0`);
     assert.equal(await query(-1), `${topic} [0] offset 3`);
-    // librdkafka shows "none so late" as its own logical end.
+    // If no record is that recent, librdkafka reports its logical end offset, -1.
     assert.equal(await query(c! + 10_000), `${topic} [0] offset -1`);
     assert.deepEqual(linesOf(await kcat.consume(topic, ["-o", `s@${b}`])), ["b", "c"]);
     assert.deepEqual(linesOf(await kcat.consume(topic, ["-o", `s@${a}`, "-o", `e@${c}`])), [
@@ -151,14 +151,14 @@ async function offsetsAndTimes(checks: Checks, kcat: Kcat): Promise<void> {
     ]);
   });
 
-  await checks.check("an offset out of range is reset as asked", async () => {
+  await checks.check("resets an out-of-range offset according to auto.offset.reset", async () => {
     const topic = freshName("range");
     await kcat.run(["-P", "-t", topic], "a\n");
     const words = ["-X", "topic.auto.offset.reset=earliest", "-o", "1000"];
     assert.deepEqual(linesOf(await kcat.consume(topic, words)), ["a"]);
   });
 
-  await checks.check("a topic that is not there and may not be made", async () => {
+  await checks.check("fails on a missing topic when auto-creation is off", async () => {
     const { stderr } = await run(
       "kcat",
       [

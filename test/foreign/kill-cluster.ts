@@ -1,6 +1,6 @@
-// The active controller of three nodes is killed, frozen or cut off one way, again and again, while
-// topics are created through every node: none that was acknowledged is lost or doubled, creations and
-// deletions of contended names have an order, and the others serve within a bound.
+// Repeatedly kills, pauses or partitions (in one direction) the active controller of three nodes
+// while topics are created through every node. No acknowledged topic may be lost or duplicated,
+// operations on contended names must be linearizable, and the other nodes must recover in time.
 //
 //   node test/foreign/kill-cluster.ts [--rounds 200] [--against gofka|kafka]
 
@@ -17,7 +17,7 @@ const { values: given } = parseArgs({
   options: { rounds: { type: "string", default: "200" } },
 });
 const rounds = Number(given.rounds);
-/** Far above what either takes on a machine with nothing else to do. */
+/** Far more than either broker needs on an idle machine. */
 const SERVED_WITHIN_MS = whichBroker() === "kafka" ? 120_000 : 30_000;
 const WHOLE_WITHIN_MS = 60_000;
 
@@ -47,8 +47,8 @@ function faultsOf(cluster: ThreeNodes, ways: Ways): readonly Fault[] {
         return async () => void process.kill(pid, "SIGCONT");
       },
     },
-    { name: "nothing from it", bring: cut("from") },
-    { name: "nothing to it", bring: cut("to") },
+    { name: "outgoing traffic blocked", bring: cut("from") },
+    { name: "incoming traffic blocked", bring: cut("to") },
   ];
 }
 
@@ -61,17 +61,17 @@ class Story {
   constructor(cluster: ThreeNodes, ways: Ways, administrators: Administrators) {
     this.administrators = administrators;
     this.watchers = cluster.ports.map((port) => new NodeClient(port));
-    // Of real Kafka the wires are its own.
+    // Skip the network faults for Kafka, whose connections bypass the proxies.
     this.faults = faultsOf(cluster, ways).slice(0, cluster.which === "kafka" ? 2 : undefined);
   }
 
   async round(number: number): Promise<void> {
     const fault = this.faults[number % this.faults.length]!;
     this.administrators.contendFor(`contended-${number}`);
-    const leading = await until("somebody leads", WHOLE_WITHIN_MS, () =>
+    const leading = await until("a leader is elected", WHOLE_WITHIN_MS, () =>
       this.watchers[number % NODES]!.leader(),
     );
-    // Into whatever is under way.
+    // Vary the timing so that the fault hits different in-flight operations.
     await sleep((number * 37) % 200);
     this.administrators.watch();
     const mend = await fault.bring(leading);
@@ -85,15 +85,15 @@ class Story {
     }
     this.servedMs.set(fault.name, [...(this.servedMs.get(fault.name) ?? []), served]);
     for (const [at, watcher] of this.watchers.entries()) {
-      await until(`node ${at + 1} knows of all brokers`, WHOLE_WITHIN_MS, async () =>
+      await until(`node ${at + 1} lists all brokers`, WHOLE_WITHIN_MS, async () =>
         (await watcher.metadata())?.brokers === NODES ? true : undefined,
       );
     }
   }
 
   async verify(): Promise<string> {
-    // Nothing changes any more, so what all three tell is what there is.
-    const topics = await until("the nodes tell the same", WHOLE_WITHIN_MS, async () => {
+    // The workload has stopped, so the metadata that all three nodes agree on is final.
+    const topics = await until("all nodes return the same metadata", WHOLE_WITHIN_MS, async () => {
       const told = await Promise.all(this.watchers.map((watcher) => watcher.metadata()));
       const texts = told.map((each) =>
         JSON.stringify([...(each?.topics ?? [])].map((topic) => topic.join(" ")).toSorted()),
@@ -103,7 +103,7 @@ class Story {
     this.administrators.verify(topics);
     const { acknowledged, contendedOperations, unknown } = this.administrators;
     return (
-      `${acknowledged} topics acknowledged, ${unknown} without an answer or refused; ` +
+      `${acknowledged} topics acknowledged, ${unknown} unanswered or rejected; ` +
       `${contendedOperations} operations on contended names`
     );
   }
@@ -117,7 +117,7 @@ function figures(values: readonly number[]): string {
   const sorted = values.toSorted((a, b) => a - b);
   const at = (share: number): string =>
     String(Math.round(sorted[Math.min(sorted.length - 1, Math.floor(sorted.length * share))]!));
-  return `${sorted.length} rounds, served again after ${at(0.5)} ms (median), ${at(1)} ms (most)`;
+  return `${sorted.length} rounds, recovered after ${at(0.5)} ms (median), ${at(1)} ms (max)`;
 }
 
 const checks = new Checks();
@@ -138,7 +138,7 @@ try {
   for (const [name, values] of story.servedMs) await checks.check(name, () => figures(values));
   administrators.end();
   await work;
-  await checks.check("nothing acknowledged is lost or doubled, and all has an order", () =>
+  await checks.check("no topic is lost or duplicated, and the history is linearizable", () =>
     story.verify(),
   );
 } finally {

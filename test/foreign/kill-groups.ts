@@ -1,5 +1,5 @@
-// kill -9 in the middle of commits and rebalances, again and again on one data directory: after every
-// restart no acknowledged commit is lost and none has gone back, and the groups go on.
+// Repeatedly kills (-9) the broker during commits and rebalances, reusing one data directory. After
+// every restart, no acknowledged commit may be lost or rolled back, and the group must resume.
 //
 //   node test/foreign/kill-groups.ts [--against gofka|kafka] [--kills 30]
 
@@ -41,11 +41,11 @@ const kafka = new Kafka({
   requestTimeout: 5_000,
 });
 
-/** The next offset to be read, as far as its commit was acknowledged, and how far anybody has read. */
+/** Per partition: the highest acknowledged commit, and the offset after the last record read. */
 const acked = Array.from({ length: PARTITIONS }, () => 0);
 const seen = Array.from({ length: PARTITIONS }, () => 0);
 let commits = 0;
-/** Of the clients, which start again by themselves. */
+/** Consumer crashes. The consumers restart after each one. */
 const crashes: string[] = [];
 let wentBack: string[] = [];
 let consumers: Consumer[] = [];
@@ -62,7 +62,8 @@ async function startConsumer(): Promise<Consumer> {
   });
   consumer.on(consumer.events.CRASH, ({ payload }) => {
     crashes.push(`${payload.error.name}: ${payload.error.message}, restarts ${payload.restart}`);
-    // It gives up when its member is gone, as it is where a restart takes longer than its session.
+    // kafkajs gives up if its membership expired, which happens when a restart outlasts the
+    // session.
     if (!payload.restart && !isOver) void replace(consumer);
   });
   await consumer.connect();
@@ -90,7 +91,7 @@ async function replace(crashed: Consumer): Promise<void> {
   else consumers[at] = fresh;
 }
 
-/** Asked until the coordinator is there and has read its log. */
+/** Returns the committed offsets, retrying until the coordinator has loaded. */
 function committed(): Promise<number[]> {
   const partitions = Array.from({ length: PARTITIONS }, (_, partition) => partition);
   return Promise.all(
@@ -111,7 +112,7 @@ async function whatIsWrong(): Promise<string> {
   const places = [`committed ${(await committed()).join()}`, `seen ${seen.join()}`];
   await admin.disconnect();
   const logged = broker.output().split("\n").slice(-15);
-  return ["nobody commits any more", ...shown, ...places, ...crashes.slice(-5), ...logged].join(
+  return ["the group stopped committing", ...shown, ...places, ...crashes.slice(-5), ...logged].join(
     "\n",
   );
 }
@@ -138,12 +139,12 @@ for (let kill = 1; kill <= Number(given.kills); kill++) {
   const passed = await checks.check(`kill ${kill}`, async () => {
     const before = commits;
     await produce(600);
-    // Every third time somebody joins or leaves while the node dies.
+    // In two out of three rounds, a member joins or leaves while the node dies.
     if (kill % 3 === 0) void startConsumer().then((third) => consumers.push(third));
     if (kill % 3 === 1 && consumers.length > 2) void consumers.pop()!.disconnect();
     await sleep(150 + ((kill * 61) % 900));
     await broker.kill();
-    // What was acknowledged until now must be there; what comes later may be as well.
+    // Every commit acknowledged so far must survive. Later ones may or may not.
     const [floor, ceiling] = [[...acked], [...seen]];
     broker = await startBroker(which, { directory, port, settings });
     const stored = await committed();
@@ -169,5 +170,5 @@ await Promise.all(consumers.map((consumer) => consumer.disconnect()));
 consumers = [];
 await broker.stop();
 checks.finish();
-// kafkajs goes on trying for members that it was told to disconnect while they began anew.
+// kafkajs keeps retrying for consumers that were disconnected while they were restarting.
 process.exit();

@@ -1,9 +1,10 @@
-// Leaders of a topic with three replicas are killed (-9) or paused (SIGSTOP) again and again under load. Every record
-// acknowledged with acks=all must be there once and in order, and two groups go on with their offsets.
+// Repeatedly kills (-9) or pauses (SIGSTOP) the leaders of a topic with three replicas under load.
+// Every record acknowledged with acks=all must be stored exactly once and in order, and two groups
+// must resume from their offsets.
 //
 //   node test/foreign/kill-leaders.ts [--rounds 200] [--minutes 30]
 //
-// Ends after so many rounds or minutes, whichever comes first. `npm test` has a short one:
+// Stops at whichever limit comes first. `npm test` runs a short version:
 // test/node/leader-failover.test.ts.
 
 import { parseArgs } from "node:util";
@@ -43,7 +44,7 @@ await withFailoverStory(async (story, client, partitions) => {
   for (const [fault, silencesMs] of Object.entries(story.silencesMs)) {
     console.log(`      ${fault}: ${figures(silencesMs)}`);
   }
-  await checks.check("every acknowledged record is there once, in order, and read", async () => {
+  await checks.check("every acknowledged record is stored once, in order, and consumed", async () => {
     const counts = await story.verify(client);
     return `${counts.reduce((sum, count) => sum + count, 0)} records`;
   });

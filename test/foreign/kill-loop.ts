@@ -1,5 +1,5 @@
-// kill -9 in the middle of a produce, again and again on one data directory: after every restart,
-// each record that was ever acked is there, at its offset, byte for byte, and none twice.
+// Repeatedly kills (-9) the broker while a client produces, reusing one data directory. After every
+// restart, each record ever acknowledged must be at its offset, byte for byte, with no duplicates.
 //
 //   node test/foreign/kill-loop.ts [--against gofka|kafka] [--kills 50]
 
@@ -39,20 +39,20 @@ for (let kill = 1; kill <= kills; kill++) {
       duration: "1500ms",
       timeout: "60s",
     });
-    // Spread over the run: sometimes at the first records, sometimes near the last.
+    // Vary the timing so that kills land anywhere from the first records to the last.
     await sleep(150 + ((kill * 61) % 1_200));
     await broker.kill();
-    // The producer is not told: it goes on trying, and ends its run on the node that came back.
+    // The producer keeps retrying and finishes on the restarted node.
     broker = await startBroker(which, { directory, port });
     restartsMs.push(broker.firstAnswerMs);
     const filled = await producing;
     await load("await", broker.bootstrap, { topic });
     const result = await load<Verified>("verify-log", broker.bootstrap, { topic, ackedLog });
-    return `${filled.acked} acked, ${filled.failed} not; ${result.acked} acked in all, all there`;
+    return `${filled.acked} acked, ${filled.failed} failed; all ${result.acked} acked so far are stored`;
   });
   if (!passed) break;
 }
 const slowest = Math.max(...restartsMs).toFixed(0);
-console.log(`first answer after a restart: at most ${slowest} ms`);
+console.log(`first response after a restart: at most ${slowest} ms`);
 await broker.stop();
 checks.finish();

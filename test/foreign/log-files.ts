@@ -1,9 +1,10 @@
-// The files on disk, seen by others: Apache's DumpLogSegments reads what Gofka wrote and agrees with
-// it, and Gofka opens a data directory that Kafka wrote and goes on in it.
+// Checks that the on-disk format is compatible in both directions. Apache's DumpLogSegments
+// validates files that Gofka wrote, and Gofka opens and appends to a data directory that Kafka
+// wrote.
 //
 //   node test/foreign/log-files.ts [--only dumping|opening|transactions] [--against kafka]
 //
-// Against Kafka it only dumps Kafka's own files.
+// With `--against kafka`, it only dumps Kafka's own files.
 
 import assert from "node:assert/strict";
 import { mkdtempSync, readdirSync, statSync } from "node:fs";
@@ -21,11 +22,11 @@ import { java } from "./side-by-side.ts";
 const checks = new Checks();
 const codecs = ["none", "gzip", "snappy", "lz4", "zstd"];
 const recordCount = 20_000;
-// Small segments and a dense index: more files, more entries.
+// Small segments and a dense index produce more files and entries to check.
 const configs = "segment.bytes=1048576,index.interval.bytes=1024";
 
-// "Non-consecutive offsets" it says of every segment that does not begin at 0, Kafka's own too: whether
-// offsets are dense is checked here.
+// "Non-consecutive offsets" is left out: the tool prints it for every segment that doesn't start at
+// 0, even Kafka's. We check for offset gaps ourselves.
 const complaint = /mismatch|corrupt|not valid|isvalid: false|Could not/i;
 
 async function dump(directory: string, suffix: string, words: readonly string[]): Promise<string> {
@@ -41,7 +42,7 @@ async function dump(directory: string, suffix: string, words: readonly string[])
   return stdout;
 }
 
-/** One partition's files, dumped; how many records they hold. */
+/** Dumps and validates one partition's files. Returns a summary. */
 async function agreeing(directory: string): Promise<string> {
   const text = await dump(directory, ".log", ["--deep-iteration"]);
   const batches = [...text.matchAll(/^baseOffset: (\d+).* isvalid: (\w+)/gm)];
@@ -53,7 +54,7 @@ async function agreeing(directory: string): Promise<string> {
   assert.equal(records.length, recordCount);
   assert.ok(
     records.every((offset, position) => offset === position),
-    "offsets are not dense",
+    "the offsets have gaps",
   );
   const index = await dump(directory, ".index", ["--verify-index-only"]);
   await dump(directory, ".timeindex", ["--verify-index-only"]);
@@ -65,7 +66,7 @@ async function agreeing(directory: string): Promise<string> {
 
 const groupId = "dumped-group";
 
-/** A member that joins and leaves; then an offset is committed. */
+/** Joins and leaves the group, then commits an offset. */
 async function readAsGroup(bootstrap: string, topic: string): Promise<void> {
   const kafka = new Kafka({ brokers: [bootstrap], logLevel: logLevel.NOTHING });
   const consumer = kafka.consumer({ groupId, maxWaitTimeInMs: 100 });
@@ -75,7 +76,7 @@ async function readAsGroup(bootstrap: string, topic: string): Promise<void> {
   await consumer.run({ autoCommit: false, eachMessage: async () => {} });
   await joined;
   await consumer.disconnect();
-  // Not by the consumer, which commits places of its own when it ends.
+  // Commit directly, because the consumer commits its own positions when it disconnects.
   const connection = await LoadConnection.open(bootstrap);
   assert.equal(await commit(connection, groupId, topic, [0], 17), 0);
   connection.close();
@@ -130,7 +131,7 @@ async function opening(): Promise<void> {
   }
   await readAsGroup(kafka.bootstrap, topic);
   await kafka.stop();
-  await checks.check("a directory that Kafka wrote opens, byte for byte", async () => {
+  await checks.check("opens a directory that Kafka wrote and serves identical records", async () => {
     const options = { directory: kafka.dataDirectory, settings: { "node.id": "1" } };
     const gofka = await startBroker("gofka", options);
     try {
@@ -145,7 +146,7 @@ async function opening(): Promise<void> {
   });
 }
 
-/** Committed, aborted and open transactions. */
+/** Opens a Kafka log with committed, aborted and open transactions. */
 async function transactions(): Promise<void> {
   const program = join(import.meta.dirname, "../storage/kafka-transactions/Transactions.java");
   const read = async (broker: Broker, words: readonly string[] = []): Promise<string> => {
@@ -157,7 +158,7 @@ async function transactions(): Promise<void> {
   const kafka = await startBroker("kafka", { directory });
   const expected = await read(kafka, ["5", "60"]);
   await kafka.stop();
-  await checks.check("read_committed consumers get the same of a log of Kafka's", async () => {
+  await checks.check("read_committed consumers get the same records as from Kafka", async () => {
     const options = { directory: kafka.dataDirectory, settings: { "node.id": "1" } };
     const gofka = await startBroker("gofka", options);
     try {

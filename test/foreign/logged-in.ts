@@ -1,4 +1,5 @@
-// Settings under which Kafka and Gofka alike have their clients log in, by the one listener that their runners know.
+// Settings that make both Kafka and Gofka require a SASL login on the one listener that the runners
+// use.
 
 import {
   SaslHandshakeRequest,
@@ -26,14 +27,14 @@ export const loggingIn: Readonly<Record<string, string>> = {
   "delegation.token.secret.key": "shared",
 };
 
-/** For Java's tools: who logs in by PLAIN. */
+/** Properties for Java tools that log in as admin with PLAIN. */
 export const adminProperties = [
   "security.protocol=SASL_PLAINTEXT",
   "sasl.mechanism=PLAIN",
   `sasl.jaas.config=${KAFKAS}.plain.PlainLoginModule required username="admin" password="admin-secret";`,
 ].join("\n");
 
-/** For Java's tools: who logs in by a delegation token. */
+/** Properties for Java tools that log in with a delegation token. */
 export const tokenProperties = (tokenId: string, code: string): string =>
   [
     "security.protocol=SASL_PLAINTEXT",

@@ -1,5 +1,6 @@
-// Clients log in with each mechanism that they have, over TLS and without, and by certificates: each sends a record and
-// reads it back (node-rdkafka sends, Java's tool lists topics), and none is let in with a wrong password.
+// Logs in with every client and every mechanism it supports, with and without TLS, and with client
+// certificates. Each client sends a record and reads it back (node-rdkafka only sends, and the Java
+// tool lists topics). A wrong password must be rejected.
 //
 //   node test/foreign/logins.ts [--only WORD] [--workers N]
 
@@ -46,7 +47,7 @@ type Way = {
   readonly protocol: "SSL" | "SASL_PLAINTEXT" | "SASL_SSL";
   readonly mechanism: (typeof mechanisms)[number] | null;
   readonly password: string;
-  /** The password is the code of this delegation token. */
+  /** Id of a delegation token. `password` is then the token's HMAC. */
   readonly tokenId?: string;
 };
 
@@ -62,7 +63,7 @@ const ports = {
   SASL_PLAINTEXT: await freePort(),
   SASL_SSL: await freePort(),
 };
-// By the first one it is found out whether the node is there.
+// The harness uses the first listener to detect that the node is up.
 const plaintext = await freePort();
 const listeners = Object.entries(ports).map(([name, port]) => `${name}://127.0.0.1:${port}`);
 const users = Object.fromEntries(
@@ -93,7 +94,7 @@ const TOPIC = "logins";
 
 const addressOf = ({ protocol }: Pick<Way, "protocol">): string => `127.0.0.1:${ports[protocol]}`;
 
-// ------------------------------------------------------------------ each client's terms
+// ------------------------------------------------------------------ settings per client
 
 function librdkafka({ protocol, mechanism, password }: Way): Record<string, string> {
   return {
@@ -197,12 +198,12 @@ const clients: Readonly<Record<string, (way: Way) => Promise<void>>> = {
   ...Object.fromEntries(inPython.map((client) => [`${client} in Python`, python(client)])),
 };
 
-/** kcat makes tokens without a signature alone, or asks a server for them. */
+/** kcat can only create unsigned tokens or fetch them from a server. */
 const withoutTokens = ["kcat"];
-/** Others cannot be told that it is one. */
+/** The other clients have no option to mark a login as a delegation token. */
 const withDelegationTokens = ["java", "franz-go", "our TypeScript client", "gofka in Python"];
 
-/** alice's own. */
+/** Creates a delegation token owned by alice. */
 async function delegationToken(alice: TestClient): Promise<Way> {
   const api = { request: CreateDelegationTokenRequest, response: CreateDelegationTokenResponse };
   const made = await alice.ask(api, { renewers: [], maxLifetimeMs: -1 });
@@ -211,7 +212,7 @@ async function delegationToken(alice: TestClient): Promise<Way> {
   return { protocol: "SASL_SSL", mechanism: "SCRAM-SHA-256", password, tokenId: made.tokenId };
 }
 
-// ------------------------------------------------------------------ the run
+// ------------------------------------------------------------------ checks
 
 try {
   const asAlice = { protocol: "SSL", mechanism: null, password: "" } as const;
@@ -226,7 +227,7 @@ try {
       `ssl.keystore.location=${clientFile}`,
     ];
     writeFileSync(file, [...lines, ...stores].join("\n"));
-    await checks.check(`kafka-configs makes a user for ${mechanism}`, async () => {
+    await checks.check(`kafka-configs creates a ${mechanism} user`, async () => {
       const add = [
         "--alter",
         "--add-config",
@@ -253,15 +254,16 @@ try {
       continue;
     for (const way of ways) {
       if (way.mechanism === "OAUTHBEARER" && withoutTokens.includes(client)) continue;
-      const name = `${client}: ${way.protocol} ${way.mechanism ?? "by certificate"}`;
+      const name = `${client}: ${way.protocol} ${way.mechanism ?? "with a certificate"}`;
       await checks.check(name, () => roundTrip(way));
     }
     if (withDelegationTokens.includes(client)) {
-      await checks.check(`${client}: by a delegation token`, () => roundTrip(byToken));
+      await checks.check(`${client}: with a delegation token`, () => roundTrip(byToken));
     }
-    // Only the password differs from what has just worked; each client tells the refusal in its own way.
+    // Only the password differs from a login that just worked, so any error counts: each client
+    // reports it differently.
     const wrong = { protocol: "SASL_SSL", mechanism: "SCRAM-SHA-512", password: "x" } as const;
-    await checks.check(`${client}: a wrong password is refused`, () =>
+    await checks.check(`${client}: a wrong password is rejected`, () =>
       assert.rejects(roundTrip(wrong)),
     );
   }

@@ -1,10 +1,12 @@
-// Disks of three nodes are set back to a backup, replaced by empty ones, filled, frozen and made to fail, one after
-// another under load. Every record acknowledged with acks=all must be there once and in order, two groups go on with
-// their offsets, and each kind of fault says how long writers waited.
+// Injects disk faults into three nodes under load, one at a time: restoring a backup, and
+// replacing, filling, freezing or failing a disk. Every record acknowledged with acks=all must be
+// stored exactly once and in order, and two groups must resume from their offsets. Prints how long
+// producers stalled for each kind of fault.
 //
-//   sudo node test/foreign/lose-disks.ts [--rounds 60] [--minutes 60] [--only filled]
+//   sudo node test/foreign/lose-disks.ts [--rounds 60] [--minutes 60] [--only full]
 //
-// Nodes and the client run with their default timeouts. Each node has two data directories on small file systems of their own, so it needs root and loop devices.
+// The nodes and the client use their default timeouts. Each node has two data directories on small,
+// dedicated file systems, so this requires root and loop devices.
 
 import { execFile } from "node:child_process";
 import { rmSync } from "node:fs";
@@ -60,7 +62,7 @@ const nodes = cluster.ports.map((port, at): DiskNode => {
     nodeId: at + 1,
     bootstrapServers: `127.0.0.1:${port}`,
     disks: disks[at]!,
-    // A node whose first disk has failed may have ended by itself.
+    // A node whose first disk failed may have exited already.
     kill: async () => void (isUp() && (await cluster.kill(at).catch(() => undefined))),
     stop: async () => void (isUp() && (await cluster.stop(at).catch(() => undefined))),
     start: async () => void (await cluster.start(at)),
@@ -70,7 +72,7 @@ const nodes = cluster.ports.map((port, at): DiskNode => {
 });
 
 let round = 0;
-/** Every second time the disk with the metadata log. */
+/** Alternates between the two disks. The first holds the metadata log. */
 const diskOf = (node: DiskNode): SmallDisk => node.disks[round % 2]!;
 
 const allFaults: readonly Fault<DiskNode>[] = [
@@ -95,7 +97,7 @@ const allFaults: readonly Fault<DiskNode>[] = [
     end: async () => {},
   },
   {
-    name: "one disk of two replaced",
+    name: "one of two disks replaced",
     begin: async (node) => {
       await node.kill();
       diskOf(node).empty();
@@ -136,7 +138,7 @@ const allFaults: readonly Fault<DiskNode>[] = [
 ];
 const faults = allFaults.filter(({ name }) => name.includes(String(given.only)));
 
-/** Copies a stopped node, which then goes on until the copy is older than what it has. */
+/** Stops the node, copies its disks, and runs it again until the copy is stale. */
 async function backUp(node: DiskNode): Promise<void> {
   await node.stop();
   for (const disk of node.disks) disk.backUp();
@@ -146,7 +148,7 @@ async function backUp(node: DiskNode): Promise<void> {
   while (story.counts().some((count, at) => count < before[at]! + 100)) await sleep(20);
 }
 
-/** As an operator does before touching the next node. */
+/** Waits for a healthy cluster, as an operator would before touching the next node. */
 async function waitUntilHealthy(): Promise<void> {
   const servers = nodes.map(({ bootstrapServers }) => bootstrapServers).join();
   const words = ["cluster", "wait", "--brokers", "3", "--healthy", "--timeout", "400"];
@@ -159,7 +161,7 @@ function figures(values: readonly number[]): string {
   return `${sorted.length} rounds, writers waited ${Math.round(median)} ms (median), ${Math.round(longest)} ms (longest)`;
 }
 
-/** Ends the nodes and unmounts their disks, also when somebody stops the run. */
+/** Kills the nodes and unmounts their disks. Also runs when the script is interrupted. */
 async function leave(): Promise<void> {
   story.abandon();
   client.close();
@@ -194,7 +196,7 @@ const story = new FailoverStory(
 );
 let isThrough = false;
 try {
-  await checks.check("disks are lost and the cluster goes on", async () => {
+  await checks.check("the cluster survives disk faults", async () => {
     for (; round < rounds && performance.now() < untilMs; round++) {
       const fault = faults[round % faults.length]!;
       await waitUntilHealthy();
@@ -211,7 +213,7 @@ try {
   if (!isThrough) {
     for (const node of cluster.running) console.log(node.output().slice(-LOG_CHARACTERS));
   } else
-    await checks.check("every acknowledged record is there once, in order, and read", async () => {
+    await checks.check("every acknowledged record is stored once, in order, and consumed", async () => {
       await story.verify(client);
       const { acknowledged, lost, duplicated } = story.tally;
       return `${acknowledged} acknowledged, ${lost} lost, ${duplicated} duplicated`;

@@ -1,5 +1,5 @@
-// A group of two kinds of members, Java's consumer and ours: with each assignor, and with either as the
-// leader, both read half of the partitions, nothing is lost and nothing is read twice.
+// Puts a Java consumer and a Gofka consumer in one group, with every assignor and with either as
+// the leader. Each must read half of the partitions, with no record lost or read twice.
 
 import assert from "node:assert/strict";
 import { spawn } from "node:child_process";
@@ -25,7 +25,7 @@ const javaNames: Readonly<Record<AssignorName, string>> = {
 type Member = { readonly read: string[]; stop(): Promise<unknown> };
 type Group = { readonly topic: string; readonly groupId: string; readonly assignor: AssignorName };
 
-/** ConsoleConsumer, which tells the partition and the value of each record. */
+/** Starts a ConsoleConsumer that prints each record's partition and value. */
 function startJava(bootstrap: string, { topic, groupId, assignor }: Group): Member {
   const packageName = "org.apache.kafka.clients.consumer";
   const properties = [
@@ -79,7 +79,7 @@ function startOurs(client: Client, { topic, groupId, assignor }: Group) {
 async function until(what: string, condition: () => boolean): Promise<void> {
   const untilMs = performance.now() + WITHIN_MS;
   while (!condition()) {
-    assert.ok(performance.now() < untilMs, `never: ${what}`);
+    assert.ok(performance.now() < untilMs, `timed out waiting until ${what}`);
     await sleep(20);
   }
 }
@@ -103,20 +103,20 @@ async function shareWithJava(
   };
   await send("a");
   const java = first === "Java" ? startJava(bootstrap, group) : undefined;
-  if (java !== undefined) await until("Java reads", () => java.read.length === PARTITIONS);
+  if (java !== undefined) await until("the Java consumer has read the first records", () => java.read.length === PARTITIONS);
   const ours = startOurs(client, group);
-  if (java === undefined) await until("ours reads", () => ours.read.length === PARTITIONS);
+  if (java === undefined) await until("our consumer has read the first records", () => ours.read.length === PARTITIONS);
   const other = java ?? startJava(bootstrap, group);
   try {
-    await until("they share", () => ours.owned() === PARTITIONS / 2);
+    await until("each consumer owns half of the partitions", () => ours.owned() === PARTITIONS / 2);
     await send("b");
     const all = (): string[] => [...other.read, ...ours.read];
-    await until("all is read", () => new Set(all()).size === 2 * PARTITIONS);
-    assert.equal(all().length, 2 * PARTITIONS, "something is read twice");
+    await until("all records are read", () => new Set(all()).size === 2 * PARTITIONS);
+    assert.equal(all().length, 2 * PARTITIONS, "a record was read twice");
     const late = ours.read.filter((value) => value.startsWith("b"));
     assert.equal(late.length, PARTITIONS / 2);
     await other.stop();
-    await until("ours has all", () => ours.owned() === PARTITIONS);
+    await until("our consumer owns all partitions", () => ours.owned() === PARTITIONS);
     return `${other.read.length} and ${ours.read.length} records`;
   } finally {
     await other.stop();

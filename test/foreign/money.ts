@@ -1,8 +1,9 @@
-// Money is moved and copied in transactions, by the clients of the simulator on real sockets: nothing may be torn, lost
-// or there twice. They abort, leave transactions open, take each other's place, and have requests arrive late.
+// Runs the simulator's transaction workload over real sockets: clients transfer money and copy
+// records. They also abort, abandon transactions, fence each other and send requests late. No
+// transaction may be partial, lost or duplicated.
 //
 //   node test/foreign/money.ts [--against gofka|kafka] [--seconds 60] [--seed 1] [--protocol new|old]
-//   node test/foreign/money.ts --nodes 3 [...]      one of the nodes after another is killed (-9) or paused
+//   node test/foreign/money.ts --nodes 3 [...]      also kills (-9) or pauses the nodes in turn
 
 import { parseArgs } from "node:util";
 import { setTimeout as sleep } from "node:timers/promises";
@@ -83,14 +84,14 @@ async function tell(checks: Checks, { bootstrap: servers, replicas }: Place): Pr
     while (!isOver() && performance.now() < lastMs) await sleep(100);
     if (!isOver()) throw new Error(delay());
   };
-  await checks.check("every transaction comes to an end, and is copied", () => {
+  await checks.check("every transaction ends and is copied", () => {
     const isCopied = (): boolean => reader.isWhole && work.isCopied(reader);
     return until(isCopied, () => `${work.copied}; ${reader.delay}`);
   });
   const last = work.newReader(newClient("last reader"));
   const isRead = (): boolean => last.isWhole;
   await checks.check("the last copies are read", () => until(isRead, () => last.delay));
-  await checks.check("none is torn, lost or there twice", () => {
+  await checks.check("no transaction is partial, lost or duplicated", () => {
     work.check(verdict, last);
     const { violation } = verdict;
     if (violation !== undefined) throw new Error(`${violation.invariant}: ${violation.detail}`);
@@ -98,7 +99,7 @@ async function tell(checks: Checks, { bootstrap: servers, replicas }: Place): Pr
   });
 }
 
-/** Until it is told to stop; then all are well again. */
+/** Kills or pauses the nodes in turn until `isOver`. Leaves all of them running. */
 async function failInTurn(nodes: readonly FailingNode[], isOver: () => boolean): Promise<void> {
   for (let turn = 0; !isOver(); turn++) {
     await sleep(WELL_MS);

@@ -1,4 +1,5 @@
-// Transactions of node-rdkafka 3.6 (librdkafka 2.x): commit, abort, a fenced producer, offsets of a group.
+// Tests transactions with node-rdkafka 3.6 (librdkafka 2.x): commit, abort, fencing and group
+// offsets.
 
 import assert from "node:assert/strict";
 import { setTimeout as sleep } from "node:timers/promises";
@@ -6,7 +7,7 @@ import { against, freshName } from "./harness.ts";
 import { rdkafkaLibrary } from "./rdkafka-library.ts";
 import { committedValues } from "./transaction-steps.ts";
 
-/** As much of node-rdkafka as is used here. */
+/** The parts of node-rdkafka's API that are used here. */
 type Failure = (Error & { readonly code?: number; readonly isFatal?: boolean }) | null | undefined;
 type Done<T = void> = (failure: Failure, result?: T) => void;
 type Offset = { readonly topic: string; readonly partition: number; readonly offset: number };
@@ -82,7 +83,7 @@ await against(async (checks, bootstrap) => {
     admin.createTopic({ topic, num_partitions: 1, replication_factor: 1 }, done),
   );
   const producer = await producerOf(topic);
-  await checks.check("what is committed is read, what is aborted is not", async () => {
+  await checks.check("consumers read committed records and skip aborted ones", async () => {
     for (const [value, end] of [
       ["a", commit],
       ["aborted", abort],
@@ -94,7 +95,7 @@ await against(async (checks, bootstrap) => {
     assert.deepEqual(await committedValues(bootstrap, topic), ["a", "b"]);
   });
 
-  await checks.check("offsets of a group count with the transaction", async () => {
+  await checks.check("group offsets commit and abort with the transaction", async () => {
     const group = { "group.id": topic, "enable.auto.commit": false };
     const consumer = new rdkafka.KafkaConsumer({ ...common, ...group }, {});
     await called((done) => consumer.connect({}, done));
@@ -121,7 +122,7 @@ await against(async (checks, bootstrap) => {
     assert.equal(found[0]?.offset, 2);
   });
 
-  await checks.check("a later producer of the id fences the one before", async () => {
+  await checks.check("a new producer fences the old one with the same transactional id", async () => {
     await begin(producer, topic, "zombie");
     const newer = await producerOf(topic);
     await begin(newer, topic, "c");

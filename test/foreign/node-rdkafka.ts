@@ -1,5 +1,5 @@
-// node-rdkafka 3.6 (librdkafka 2.x): 100,000 records with its defaults to six partitions, read back by
-// assignment without commits, same bytes.
+// Tests node-rdkafka 3.6 (librdkafka 2.x). Produces 100,000 records to six partitions with its
+// defaults, then reads them back with manual assignment and compares the bytes.
 
 import assert from "node:assert/strict";
 import { setTimeout as sleep } from "node:timers/promises";
@@ -9,7 +9,7 @@ import { rdkafkaLibrary } from "./rdkafka-library.ts";
 const recordCount = 100_000;
 const partitionCount = 6;
 
-/** As much of node-rdkafka as is used here. */
+/** The parts of node-rdkafka's API that are used here. */
 type Assignment = { topic: string; partition: number; offset?: number };
 type Received = { value: Buffer | null; partition: number; offset: number };
 type Failure = Error | null;
@@ -70,7 +70,7 @@ async function produce(rdkafka: Library, bootstrap: string, topic: string): Prom
     }
   }
   await called((done) => producer.flush(30_000, done));
-  // Reports come in portions, at each poll.
+  // Delivery reports arrive a few at a time, with each poll.
   for (let waits = 0; delivered + failures.length < recordCount && waits < 500; waits++) {
     await sleep(20);
   }
@@ -90,7 +90,7 @@ async function readBack(rdkafka: Library, bootstrap: string, topic: string): Pro
   const next = partitions.map((partition) => partition);
   for (let read = 0; read < recordCount;) {
     const received = await called<readonly Received[]>((done) => consumer.consume(5_000, done));
-    if (received.length === 0) throw new Error(`nothing more after ${read} records`);
+    if (received.length === 0) throw new Error(`the records stopped after ${read}`);
     for (const { value: bytes, partition } of received) {
       assert.equal(bytes?.toString(), value(next[partition]!).toString());
       next[partition]! += partitionCount;
@@ -116,7 +116,7 @@ await against(async (checks, bootstrap) => {
     ),
   );
   await checks.check(`produces ${recordCount} records`, () => produce(rdkafka, bootstrap, topic));
-  await checks.check("reads the same back by assignment", () =>
+  await checks.check("reads them back with manual assignment", () =>
     readBack(rdkafka, bootstrap, topic),
   );
   await checks.check("deletes the topic", () =>

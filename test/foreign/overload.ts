@@ -1,11 +1,11 @@
-// More than a node can take: producers, readers that do not read, waiting fetches, a disk that stands
-// still, a record of 100 MiB. Memory stays within its bound, others are served, and afterwards all is as
-// it was.
+// Overloads a node with too many producers, consumers that never read, parked fetches, a stalled
+// disk and a 100 MiB record. Memory must stay bounded, other clients must be served, and the node
+// must recover afterward.
 //
 //   node test/foreign/overload.ts [--compiled] [--only disks]
 //
-// Gofka alone: what is held against what is the node before and meanwhile. A C compiler makes the disk
-// that stands still (overload/stall.c).
+// Runs against Gofka only: the baseline is the same node before the overload. Stalling the disk
+// requires a C compiler (overload/stall.c).
 
 import assert from "node:assert/strict";
 import { spawnSync } from "node:child_process";
@@ -30,9 +30,9 @@ const { values: given } = parseArgs({
 });
 const mebibyte = 2 ** 20;
 const BOUND_MIB = 64;
-/** What a node needs besides the bodies of requests: its heap, its pools, the sockets. */
+/** Memory that a node needs besides request bodies: heap, pools and sockets. */
 const REST_MIB = 160;
-/** What answers may take that nobody reads: `AnswerMemory`, and as much being read before it was full. */
+/** Memory allowed for unread responses: the budget, plus reads that started before it filled up. */
 const ANSWERS_MIB = 128;
 const topic = "overloaded";
 const checks = new Checks();
@@ -46,11 +46,11 @@ async function start(
   return startGofka({ dataDirectory, settings, environment, compiled: given.compiled === true });
 }
 
-/** A topic with something to read at its beginning, and how quickly small questions are answered. */
+/** Creates and fills the topic. Returns the baseline latencies of small requests. */
 async function prepare(bootstrap: string): Promise<Times> {
   await load("create", bootstrap, { topic, partitions: 6 });
   await load("produce", bootstrap, { topic, recordBytes: 1_000, records: 60_000, even: true });
-  // The first run is the compiler's: the node's.
+  // The first run warms up the node's JIT.
   await probe(bootstrap, topic);
   return probe(bootstrap, topic);
 }
@@ -61,8 +61,8 @@ const flood = (bootstrap: string, clients: number): Promise<LoadResult> =>
   load("produce", bootstrap, { topic, recordBytes: 1_000, duration: "8s", warmup: "2s", clients });
 
 /**
- * What 200 clients bring against a sink that keeps nothing, as a share of what a few do. They run on the
- * same cores, send smaller requests and cost more for every byte: this much is lost before the node.
+ * Throughput of 200 clients against a sink that discards everything, relative to a few clients.
+ * They share the node's cores and send smaller requests, so this loss isn't the node's fault.
  */
 async function ceilingShare(): Promise<number> {
   buildLoad();
@@ -80,13 +80,13 @@ async function ceilingShare(): Promise<number> {
 async function manyProducers(broker: Broker): Promise<void> {
   const { bootstrap } = broker;
   let [quiet, peak]: [Times | undefined, LoadResult | undefined] = [undefined, undefined];
-  await checks.check("a few producers: the peak", async () => {
+  await checks.check("measures peak throughput with a few producers", async () => {
     quiet = await prepare(bootstrap);
     peak = await flood(bootstrap, FEW);
     return `${peak.mibPerSecond.toFixed(0)} MiB/s`;
   });
   await checks.check(
-    `${MANY} producers within ${BOUND_MIB} MiB: none fails, 80 % of the peak that such clients allow`,
+    `${MANY} producers within ${BOUND_MIB} MiB: no failures, and 80% of the throughput they can reach`,
     async () => {
       const ceiling = await ceilingShare();
       const many = await flood(bootstrap, MANY);
@@ -100,7 +100,7 @@ async function manyProducers(broker: Broker): Promise<void> {
       return said;
     },
   );
-  await checks.check("10 s later all is as it was", async () => {
+  await checks.check("latencies are back to normal 10 s later", async () => {
     await sleep(10_000);
     return holdAgainst(quiet!, await probe(bootstrap, topic));
   });
@@ -108,7 +108,7 @@ async function manyProducers(broker: Broker): Promise<void> {
 
 async function readersThatDoNotRead(broker: Broker): Promise<void> {
   await checks.check(
-    "100 consumers that never read: others are served, memory is flat",
+    "serves other clients with flat memory while 100 consumers never read",
     async () => {
       const { bootstrap } = broker;
       const quiet = await probe(bootstrap, topic);
@@ -126,8 +126,8 @@ async function readersThatDoNotRead(broker: Broker): Promise<void> {
       const said = holdAgainst(quiet, await probe(bootstrap, topic));
       const grown = broker.usage().residentMiB - before;
       for (const connection of deaf) connection.end();
-      assert.ok(grown < ANSWERS_MIB, `${grown.toFixed(0)} MiB more`);
-      return `${said}; ${grown.toFixed(0)} MiB more`;
+      assert.ok(grown < ANSWERS_MIB, `memory grew by ${grown.toFixed(0)} MiB`);
+      return `${said}; memory +${grown.toFixed(0)} MiB`;
     },
   );
 }
@@ -135,7 +135,7 @@ async function readersThatDoNotRead(broker: Broker): Promise<void> {
 const PARKED = 10_000;
 
 async function waitingFetches(broker: Broker): Promise<void> {
-  await checks.check(`${PARKED} fetches that wait for records: others are served`, async () => {
+  await checks.check(`serves other clients while ${PARKED} fetches wait for records`, async () => {
     const { bootstrap } = broker;
     const quiet = await probe(bootstrap, topic);
     const before = broker.usage().residentMiB;
@@ -153,7 +153,7 @@ async function waitingFetches(broker: Broker): Promise<void> {
     const heard = await Promise.all(waiting.map((connection) => connection.hear(30_000)));
     for (const connection of waiting) connection.end();
     const unheard = heard.filter((what) => typeof what === "string").length;
-    assert.equal(unheard, 0, `${unheard} fetches were not answered when a record came`);
+    assert.equal(unheard, 0, `${unheard} fetches got no response when a record arrived`);
     return `${said}; ${each.toFixed(1)} KiB each; one record wakes all`;
   });
 }
@@ -165,7 +165,7 @@ async function diskThatStandsStill(): Promise<void> {
     const stalls = { LD_PRELOAD: library, STALL_WHILE: trigger };
     const environment = what === "syncs" ? stalls : { ...stalls, STALL_WRITES: "1" };
     const broker = await start(`stalled-node-${what.length}`, {}, environment);
-    await checks.check(`${what} that stand still for 2 s: produces wait, all else is served`, () =>
+    await checks.check(`${what} stall for 2 s: only produce requests wait`, () =>
       whileItStandsStill(broker, trigger),
     );
     await broker.stop();
@@ -180,7 +180,7 @@ function compileStall(library: string): void {
   assert.equal(compiled.status, 0, compiled.stderr);
 }
 
-/** Two data directories, and what lies in the second stands still. */
+/** Uses two data directories and stalls only the second. */
 async function oneOfTwoDisks(
   what: string,
   environment: Readonly<Record<string, string>>,
@@ -195,16 +195,16 @@ async function oneOfTwoDisks(
     compiled: given.compiled === true,
   });
   const { bootstrap } = broker;
-  await checks.check(`${what} of one of two disks: produces to the other go on`, async () => {
+  await checks.check(`${what} stall on one of two disks: produce requests to the other continue`, async () => {
     // The emptiest directory gets the next partition.
     for (const name of [topic, "held-up"])
       await load("create", bootstrap, { topic: name, partitions: 1 });
     const inSecond =
       existsSync(join(second!, "held-up-0")) && existsSync(join(first!, `${topic}-0`));
-    assert.ok(inSecond, "the topics do not lie where they are looked for");
+    assert.ok(inSecond, "the topics aren't in the expected directories");
     const steady = () =>
       load("rate", bootstrap, { topic, rate: 2_000, recordBytes: 1_000, duration: "2s" });
-    // The first run is the compiler's.
+    // The first run warms up the JIT.
     await steady();
     const quiet = await steady();
     const small = await probe(bootstrap, topic);
@@ -222,7 +222,7 @@ async function oneOfTwoDisks(
     rmSync(trigger);
     const { failed, tookMs } = await producing;
     assert.equal(failed + meanwhile.failed, 0);
-    assert.ok(tookMs >= 2_000, `acknowledged after ${tookMs} ms, while nothing could be synced`);
+    assert.ok(tookMs >= 2_000, `acknowledged after ${tookMs} ms, while syncs were stalled`);
     const p99 = `produce p99 ${quiet.p99Ms.toFixed(2)} -> ${meanwhile.p99Ms.toFixed(2)} ms`;
     assert.ok(meanwhile.p99Ms <= Math.max(3 * quiet.p99Ms, 5), p99);
     return `${p99}, ${said}`;
@@ -247,9 +247,9 @@ async function whileItStandsStill(broker: Broker, trigger: string): Promise<stri
   rmSync(trigger);
   const { failed, tookMs } = await producing;
   assert.equal(failed, 0, `${failed} records failed`);
-  assert.ok(tookMs >= 2_000, `acknowledged after ${tookMs} ms, while nothing could be synced`);
-  assert.ok(grown < 32, `${grown.toFixed(0)} MiB more`);
-  return `${said}; ${grown.toFixed(0)} MiB more; acknowledged after ${tookMs.toFixed(0)} ms`;
+  assert.ok(tookMs >= 2_000, `acknowledged after ${tookMs} ms, while syncs were stalled`);
+  assert.ok(grown < 32, `memory grew by ${grown.toFixed(0)} MiB`);
+  return `${said}; memory +${grown.toFixed(0)} MiB; acknowledged after ${tookMs.toFixed(0)} ms`;
 }
 
 async function largeRecords(): Promise<void> {
@@ -260,13 +260,13 @@ async function largeRecords(): Promise<void> {
   const { bootstrap } = broker;
   const options = { topic: "large", batchBytes: 2 * size, records: 1, timeout: "60s" };
   await load("create", bootstrap, { topic: "large", partitions: 1 });
-  await checks.check("a record of 100 MiB, where it is allowed, passes", async () => {
+  await checks.check("accepts a 100 MiB record when the limits allow it", async () => {
     const { failed } = await load("produce", bootstrap, { ...options, recordBytes: size });
     assert.equal(failed, 0);
     const { records } = await load("consume", bootstrap, { topic: "large" });
     assert.equal(records, 1);
   });
-  await checks.check("above it there is an error, and the node goes on", async () => {
+  await checks.check("rejects a larger record and keeps serving", async () => {
     const { failed } = await load("produce", bootstrap, { ...options, recordBytes: size + 4096 });
     assert.equal(failed, 1);
     const { failed: then } = await load("produce", bootstrap, { ...options, recordBytes: 100 });

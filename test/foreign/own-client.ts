@@ -1,4 +1,4 @@
-// The tests of `gofka/client` against a broker of its own, which may be real Kafka.
+// Runs the `gofka/client` tests against an external broker, which can be Apache Kafka.
 //
 //   node test/foreign/own-client.ts [--against gofka|kafka]
 
@@ -7,7 +7,7 @@ import { join } from "node:path";
 import { against, must } from "./harness.ts";
 
 const tests = join(import.meta.dirname, "../../clients/node/test/api");
-/** What these files find out depends on the broker; the others need none. */
+/** The test files whose results depend on the broker. */
 const files = ["producer.test.ts", "consumer.test.ts", "events.test.ts"];
 const WITHIN_MS = 300_000;
 

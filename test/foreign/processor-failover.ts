@@ -1,5 +1,5 @@
-// Our client's processors copy records on three nodes, one of which is killed again and again, while members of their
-// group come and go: every record is copied once.
+// Copies records with the client's processors on three nodes while nodes are killed and group
+// members join and leave. Every record must be copied exactly once.
 //
 //   node test/foreign/processor-failover.ts [--kills 10] [--against gofka|kafka]
 
@@ -21,7 +21,7 @@ const { values: given } = parseArgs({
 const PARTITIONS = 6;
 const MEMBERS = 3;
 const BEFORE_KILL_MS = 3_000;
-/** A record each so often. */
+/** Pause between records. */
 const WRITE_MS = 5;
 const SILENT_MS = 20_000;
 
@@ -91,7 +91,7 @@ try {
   isWriting = false;
   await writing;
 
-  await checks.check("every record is copied once", async () => {
+  await checks.check("every record is copied exactly once", async () => {
     const copies: number[] = [];
     const places = Array.from({ length: PARTITIONS }, (_, partition) => ({
       ...{ topic: "out", partition, offset: 0 },

@@ -1,7 +1,7 @@
-// Prometheus (Debian's) watches three nodes under load: every query of every panel has data, and alerts come when a
-// node is killed and go when it is back.
+// Monitors three nodes under load with Prometheus (Debian's build). Every dashboard query must
+// return data, and alerts must fire when a node is killed and clear when it's back.
 //
-//   node test/foreign/prometheus.ts [--queries FILE]     FILE: more queries, of other dashboards, one a line
+//   node test/foreign/prometheus.ts [--queries FILE]     FILE: additional queries, one per line
 
 import assert from "node:assert/strict";
 import type { ChildProcess } from "node:child_process";
@@ -18,7 +18,7 @@ import { freePorts } from "../support/node-cluster.ts";
 import { Checks, scratch } from "./harness.ts";
 
 const NODES = 3;
-/** Enough for rates over `SPAN`. */
+/** Long enough to compute rates over `SPAN`. */
 const LOAD_MS = 25_000;
 const SPAN = "15s";
 const TOPIC = "orders";
@@ -66,14 +66,14 @@ async function isReady(at: number): Promise<boolean> {
 async function waitFor(what: string, holds: () => Promise<boolean>, withinMs: number) {
   const untilMs = performance.now() + withinMs;
   while (!(await holds())) {
-    assert.ok(performance.now() < untilMs, `${what}: not within ${withinMs / 1000} s`);
+    assert.ok(performance.now() < untilMs, `${what}: timed out after ${withinMs / 1000} s`);
     await sleep(500);
   }
 }
 
 function startPrometheus(): ChildProcess {
   const rules = readFileSync(join(root, "deploy/monitoring/rules.yaml"), "utf8");
-  // What is worth an hour's patience in operation would take as long here.
+  // Shorten the alerts' `for` durations, which are up to an hour in production.
   writeFileSync(join(scratch, "rules.yaml"), rules.replaceAll(/^( +for: )\d+[mh]$/gm, "$12s"));
   const targets = JSON.stringify(http!.map((port) => `127.0.0.1:${port}`));
   const config = [
@@ -98,7 +98,7 @@ type Result = readonly { readonly metric: Readonly<Record<string, string>> }[];
 async function ask(expr: string): Promise<Result> {
   const query = expr
     .replaceAll("$__rate_interval", SPAN)
-    // All that can be chosen is; and there are none of the labels that Kubernetes would add.
+    // Match any value for dashboard variables and for the labels that Kubernetes would add.
     .replaceAll(/=~?"[^"]*\$[^"]*"/g, '=~".*"')
     .replaceAll('container="kafka"', 'container=~".*"');
   const words = new URLSearchParams({ query }).toString();
@@ -154,13 +154,13 @@ async function everyPanelHasData(): Promise<void> {
           if ((await ask(panelQuery(expr))).length === 0) empty.push(`${panel.title}: ${expr}`);
         }
       }
-      assert.deepEqual(empty, [], "without data");
+      assert.deepEqual(empty, [], "these queries returned no data");
       return `${count} queries`;
     });
   }
 }
 
-/** Of dashboards that were made for Kafka. Those of what Gofka has not are told, and no failure. */
+/** Runs queries from dashboards made for Kafka. Empty results are printed but don't fail. */
 async function othersHaveData(path: string): Promise<void> {
   const queries = readFileSync(path, "utf8").split("\n").filter(Boolean);
   await checks.check(`queries in ${path}`, async () => {
@@ -188,7 +188,7 @@ try {
     await everyPanelHasData();
     if (typeof file === "string") await othersHaveData(file);
   });
-  await checks.check("alerts come when a node is killed", async () => {
+  await checks.check("alerts fire when a node is killed", async () => {
     for (const name of ["GofkaNodeGone", "GofkaReplicasMissing"])
       assert.ok(!(await isFiring(name)));
     nodes[2]!.kill("SIGKILL");
@@ -197,7 +197,7 @@ try {
       await waitFor(name, () => isFiring(name), 60_000);
     }
   });
-  await checks.check("and go when it is back", async () => {
+  await checks.check("alerts clear when the node is back", async () => {
     nodes[2] = startNode(2);
     await waitFor("ready", () => isReady(2), 60_000);
     for (const name of ["GofkaNodeGone", "GofkaReplicasMissing"]) {

@@ -1,4 +1,4 @@
-// Clients of others for Python, installed into the scratch folder of the run.
+// Installs third-party Python clients into the run's scratch folder.
 
 import { join } from "node:path";
 import { must, scratch } from "./harness.ts";
@@ -12,7 +12,7 @@ const versions = {
 export type PythonClient = keyof typeof versions;
 export const pythonClients = Object.keys(versions) as readonly PythonClient[];
 
-/** What PYTHONPATH has to be for them. */
+/** Installs the clients and returns the value for PYTHONPATH. */
 export async function installPythonClients(
   python: string,
   clients: readonly PythonClient[],

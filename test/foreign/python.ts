@@ -1,6 +1,6 @@
-// The Python client's short run: every kind of client of clients/python produces and consumes against a
-// node from the sources. Needs a Python of at least 3.9 and nothing else; says so and ends well where there
-// is none. Its own tests are run by pytest (tools/python.ts).
+// Smoke test for clients/python: each kind of client produces and consumes against a node run from
+// source. Requires only Python 3.9 or later, and is skipped without it. The client's own tests run
+// under pytest (tools/python.ts).
 
 import { join } from "node:path";
 import { findPython } from "../../tools/python.ts";
@@ -10,7 +10,7 @@ const script = join(import.meta.dirname, "../../clients/python/tests/smoke.py");
 const python = findPython();
 
 if (python === undefined) {
-  console.log("skip  the Python client: there is no Python of at least 3.9 here");
+  console.log("skip  the Python client: requires Python 3.9 or later");
 } else {
   await against(
     async (checks, bootstrap) => {

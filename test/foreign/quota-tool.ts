@@ -1,4 +1,5 @@
-// ConfigCommand for quotas (`kafka-configs.sh --entity-type users|clients|ips`) beside real Kafka's answers.
+// Runs `kafka-configs.sh --entity-type users|clients|ips` against Gofka and Kafka and compares the
+// output.
 //
 //   node test/foreign/quota-tool.ts [--left gofka|kafka] [--show]
 
@@ -23,7 +24,7 @@ function step(name: string, words: readonly string[], expect?: RegExp): Step {
     main: "kafka.admin.ConfigCommand",
     words: (broker) => [...server(broker), ...words],
     anyOrder: true,
-    // The order of quotas in a line says nothing.
+    // The order of the quotas within a line is unspecified.
     normalise: (text) =>
       text.replaceAll(/(?<=are ).*$/gm, (quotas) => quotas.split(", ").sort().join(", ")),
     ...(expect !== undefined && { expect }),
@@ -37,23 +38,23 @@ const add = (quotas: string) => ["--alter", "--add-config", quotas];
 const rates = "producer_byte_rate=1048576,consumer_byte_rate=2097152";
 
 const steps: readonly Step[] = [
-  step("of a user", [...add(rates), ...user], /Completed updating/),
-  step("of a client", [...add("request_percentage=150.5"), ...client], /Completed updating/),
-  step("of both", [...add("controller_mutation_rate=2.5"), ...user, ...client], /Completed/),
-  step("of all other users", [...add(rates), "--entity-type", "users", "--entity-default"]),
-  step("of an address", [...add("connection_creation_rate=20"), ...address], /Completed/),
+  step("set user quotas", [...add(rates), ...user], /Completed updating/),
+  step("set a client quota", [...add("request_percentage=150.5"), ...client], /Completed updating/),
+  step("set a quota for a user and client", [...add("controller_mutation_rate=2.5"), ...user, ...client], /Completed/),
+  step("set the default user quotas", [...add(rates), "--entity-type", "users", "--entity-default"]),
+  step("set an IP quota", [...add("connection_creation_rate=20"), ...address], /Completed/),
   step("describe the user", ["--describe", ...user], /producer_byte_rate=1048576/),
   step("describe all users", ["--describe", "--entity-type", "users"], /default/),
   step("describe all clients", ["--describe", "--entity-type", "clients"], /request_percentage/),
-  step("describe addresses", ["--describe", "--entity-type", "ips"], /10\.1\.2\.3/),
+  step("describe IP quotas", ["--describe", "--entity-type", "ips"], /10\.1\.2\.3/),
   step(
     "describe users and clients",
     ["--describe", "--entity-type", "users", "--entity-type", "clients"],
     /controller_mutation_rate=2\.5/,
   ),
-  step("a rate of nothing", [...add("producer_byte_rate=0"), ...user], /greater than 0/),
-  step("take one away", ["--alter", "--delete-config", "consumer_byte_rate", ...user]),
-  step("describe what is left", ["--describe", ...user], /producer_byte_rate/),
+  step("set a rate of zero", [...add("producer_byte_rate=0"), ...user], /greater than 0/),
+  step("delete a quota", ["--alter", "--delete-config", "consumer_byte_rate", ...user]),
+  step("describe the remaining quotas", ["--describe", ...user], /producer_byte_rate/),
 ];
 
 const checks = new Checks();

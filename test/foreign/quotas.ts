@@ -1,5 +1,5 @@
-// Quotas with kcat (librdkafka): eight clients share one, on connections that the system spreads over the workers, and
-// what passes in half a minute is the limit within 5 %.
+// Tests quotas with kcat (librdkafka). Eight clients share one quota, on connections spread across
+// the workers. Their throughput over 30 seconds must be within 5% of the limit.
 //
 //   node test/foreign/quotas.ts --workers 4 [--against kafka]
 
@@ -13,7 +13,7 @@ import { java } from "./side-by-side.ts";
 const CLIENTS = 8;
 const LIMIT = 4_000_000;
 const RECORD = "x".repeat(999);
-/** What was saved up before is gone by then: ten seconds' worth, taken as fast as it can be. */
+/** Time for the clients to use up the initial burst allowance, which is ten seconds of quota. */
 const FIRST_MS = 8_000;
 const MEASURED_MS = 30_000;
 
@@ -31,7 +31,7 @@ function kcat(bootstrap: string, words: readonly string[]): Kcat {
   return spawn("kcat", ["-b", bootstrap, ...words]) as Kcat;
 }
 
-/** Writes lines for as long as they are taken. */
+/** Writes lines as fast as kcat accepts them. */
 function feed({ stdin }: Kcat): void {
   const lines = `${RECORD}\n`.repeat(100);
   stdin.on("error", () => undefined);
@@ -50,7 +50,7 @@ async function bytesWritten(bootstrap: string, topic: string): Promise<number> {
   return ends.reduce((sum, end) => sum + end, 0) * RECORD.length;
 }
 
-/** Share of the limit. */
+/** Measures the throughput as a percentage of the limit. */
 async function measure(count: () => Promise<number> | number): Promise<string> {
   await sleep(FIRST_MS);
   const beforeMs = performance.now();
@@ -70,8 +70,8 @@ await against(async (checks, bootstrap) => {
   await limit(bootstrap, "consumer_byte_rate");
   const partitions = [...Array(CLIENTS).keys()].map(String);
 
-  await checks.check("producers keep to their quota", async () => {
-    // Of large requests, many at a time, half a minute would show the end of the first burst and little else.
+  await checks.check("producers are throttled to their quota", async () => {
+    // With many large requests in flight, the first burst would dominate the 30 seconds.
     const small = ["-X", "batch.num.messages=100", "-X", "max.in.flight=1"];
     const id = ["-X", "client.id=producer_byte_rate", ...small];
     const producers = partitions.map((at) => kcat(bootstrap, ["-P", "-t", topic, "-p", at, ...id]));
@@ -83,7 +83,7 @@ await against(async (checks, bootstrap) => {
     }
   });
 
-  await checks.check("consumers keep to theirs", async () => {
+  await checks.check("consumers are throttled to their quota", async () => {
     const id = ["-X", "client.id=consumer_byte_rate", "-X", "fetch.message.max.bytes=200000"];
     let bytes = 0;
     const consumers = partitions.map((at) => {

@@ -1,5 +1,5 @@
-// A connection that sends whatever bytes it is told to, well-formed or not, and hears what comes
-// back: frames, silence, or the end.
+// A connection that sends arbitrary bytes, well-formed or not, and reports what comes back: a
+// frame, a timeout or a close.
 
 import { createConnection } from "node:net";
 import type { Socket } from "node:net";
@@ -19,13 +19,13 @@ import { Reader } from "../../protocol/src/kafka/wire.ts";
 
 export type Heard = "closed" | "silence" | Uint8Array;
 
-/** An answer of 100 MiB with what is around it. */
+/** Fits a 100 MiB record plus response overhead. */
 const FRAME_BYTES_MAX = 128 * 1024 * 1024;
 
 export class RawConnection {
   private readonly socket: Socket;
   private readonly reader = new FrameReader(FRAME_BYTES_MAX);
-  /** Frames that nobody has heard yet. */
+  /** Frames that have arrived but haven't been consumed. */
   private readonly received: Uint8Array[] = [];
   private waiting: (() => void) | undefined;
   private correlationId = 0;
@@ -58,7 +58,7 @@ export class RawConnection {
     this.socket.write(bytes);
   }
 
-  /** The next frame's content, without its length. */
+  /** Returns the next frame, without its length prefix. */
   async hear(timeoutMs = 5_000): Promise<Heard> {
     const deadlineMs = performance.now() + timeoutMs;
     for (;;) {
@@ -78,7 +78,7 @@ export class RawConnection {
     return promise.finally(() => clearTimeout(timer));
   }
 
-  /** One well-formed request; its answer, decoded. */
+  /** Sends a well-formed request and returns the decoded response. */
   async ask<Q extends Shape, A extends Shape>(
     api: { request: Message<Q>; response: Message<A> },
     version: number,
@@ -101,7 +101,7 @@ export class RawConnection {
     return new Uint8Array(Buffer.concat(endFrame(writer)));
   }
 
-  /** From now on what the node sends piles up: in the kernel first, then in the node. */
+  /** Makes responses pile up, first in the kernel and then in the node. */
   stopReading(): void {
     this.socket.pause();
   }
@@ -115,10 +115,10 @@ export class RawConnection {
   }
 }
 
-/** Throws unless the connection's next question is answered as it should be. */
+/** Throws unless an ApiVersions request on this connection succeeds. */
 export async function isHealthy(connection: RawConnection): Promise<void> {
   const pair = { request: ApiVersionsRequest, response: ApiVersionsResponse };
   const body = { clientSoftwareName: "raw", clientSoftwareVersion: "1" };
   const { errorCode } = await connection.ask(pair, 3, body);
-  if (errorCode !== 0) throw new Error(`ApiVersions answers error ${errorCode}`);
+  if (errorCode !== 0) throw new Error(`ApiVersions returned error ${errorCode}`);
 }

@@ -1,5 +1,6 @@
-// What clients may ask of the wrong replica, or as if they were one themselves, of a topic with three
-// replicas that has had two leaders: the error codes, and the hint who leads, are real Kafka's.
+// Sends requests to the wrong replica, with the wrong leader epoch, or posing as a replica. The
+// topic has three replicas and has changed leaders once. Error codes and leader hints must match
+// Kafka's.
 //
 //   node test/foreign/replica-requests.ts [--against gofka|kafka]
 
@@ -36,7 +37,7 @@ import { RawConnection } from "./raw-connection.ts";
 
 const TOPIC = "asked";
 const WITHIN_MS = 60_000;
-/** A follower's own answers to consumers (KIP-392) are not had here. */
+/** Gofka doesn't support fetching from followers (KIP-392). */
 const servesReads = whichBroker() === "kafka";
 
 const createApi = { request: CreateTopicsRequest, response: CreateTopicsResponse };
@@ -61,11 +62,11 @@ async function create(brokerIds: readonly number[][], name: string, validateOnly
   return (await (await open(1)).ask(createApi, 7, body)).topics[0]!.errorCode;
 }
 
-/** The second leader, once all are in sync again. */
+/** Forces a leader change. Returns the new leader once all replicas are back in sync. */
 async function secondLeader(): Promise<{ leader: number; leaderEpoch: number; topicId: string }> {
   assert.equal(await create([[3, 1, 2]], TOPIC, false), ErrorCode.NONE);
   const whole = (): Promise<true> =>
-    until("all are in sync", WITHIN_MS, async () => {
+    until("all replicas are in sync", WITHIN_MS, async () => {
       const view = await partitionsAt(cluster.node(0).bootstrap, TOPIC);
       return (view !== undefined && isWhole(view)) || undefined;
     });
@@ -85,7 +86,7 @@ try {
   const [past, future] = [leaderEpoch - 1, leaderEpoch + 1];
   assert.ok(past >= 0, `the leader epoch is ${leaderEpoch}`);
 
-  await checks.check("a follower takes no records and says who leads", async () => {
+  await checks.check("a follower rejects Produce and names the leader", async () => {
     const records = buildBatch([{ value: new TextEncoder().encode("a"), timestampMs: 1e12 }]);
     const topicData = [{ topicId, partitionData: [{ index: 0, records }] }];
     const body = { acks: -1, timeoutMs: 5_000, topicData };
@@ -111,7 +112,7 @@ try {
     ["a follower", follower, future, UNKNOWN_LEADER_EPOCH],
   ] as const;
   for (const [who, nodeId, currentLeaderEpoch, expected] of asked) {
-    await checks.check(`${who}, asked with leader epoch ${currentLeaderEpoch}`, async () => {
+    await checks.check(`requests to ${who} with leader epoch ${currentLeaderEpoch}`, async () => {
       const connection = await open(nodeId);
       const listed = await connection.ask(listApi, 8, {
         replicaId: -1,
@@ -141,7 +142,7 @@ try {
     });
   }
 
-  await checks.check("nobody fetches as a replica that there is not", async () => {
+  await checks.check("rejects a fetch from an unknown replica", async () => {
     const partition = { partition: 0, fetchOffset: 0, partitionMaxBytes: 9 };
     const topics = [{ topicId, partitions: [partition] }];
     const replicaState = { replicaId: 9, replicaEpoch: 7 };
@@ -151,14 +152,14 @@ try {
   });
 
   const placements = [
-    ["a broker that there is not", [[1, 9]]],
-    ["one broker twice", [[1, 1]]],
+    ["an unknown broker", [[1, 9]]],
+    ["the same broker twice", [[1, 1]]],
     ["no broker", [[]]],
     ["different numbers of brokers", [[1, 2], [1]]],
-    ["a negative broker", [[-1, 2]]],
+    ["a negative broker id", [[-1, 2]]],
   ] as const;
   for (const [what, brokerIds] of placements) {
-    await checks.check(`a partition on ${what}`, async () => {
+    await checks.check(`rejects an assignment to ${what}`, async () => {
       const lists = brokerIds.map((ids) => [...ids]);
       const errorCode = await create(lists, "refused", true);
       assert.equal(errorCode, ErrorCode.INVALID_REPLICA_ASSIGNMENT);
@@ -167,7 +168,7 @@ try {
       const body = { timeoutMs: 30_000, topics: [{ name: TOPIC, partitions }] };
       const moved = await (await open(2)).ask(reassignApi, 0, body);
       const answer = moved.responses[0]!.partitions[0]!;
-      assert.equal(answer.errorCode, ErrorCode.INVALID_REPLICA_ASSIGNMENT, "moved there");
+      assert.equal(answer.errorCode, ErrorCode.INVALID_REPLICA_ASSIGNMENT, "AlterPartitionReassignments");
     });
   }
 } finally {

@@ -1,6 +1,7 @@
-// What `gofka secure` writes for clients, used as it lies: a node is secured and started by its command, and each client
-// sends a record and reads it back, or asks for topics, with its file. @platformatic/kafka and franz-go read no file, and
-// are told what is in that for librdkafka.
+// Tests the client files that `gofka secure` writes, unmodified. A node is secured and started from
+// the command line, and each client uses its file to send and read back a record, or to list
+// topics. @platformatic/kafka and franz-go don't read files, so they get the values from the
+// librdkafka file.
 //
 //   node test/foreign/secured-clients.ts
 
@@ -43,7 +44,7 @@ async function makeTopic(): Promise<void> {
   await admin.createTopics({ topics: [{ topic: TOPIC, numPartitions: 1 }] });
 }
 
-/** Java's tools are told the broker apart from their file. */
+/** The Java file has no bootstrap.servers, because the tools take it as an argument. */
 const javaOptions = (): KafkaOptions =>
   kafkaOptionsFrom(
     `${readFileSync(fileFor("java.properties"), "utf8")}\nbootstrap.servers=${bootstrap}`,
@@ -112,7 +113,7 @@ try {
   await checks.check("Java", withJava);
   await checks.check("@platformatic/kafka", () => platformatic(login()));
   await checks.check("franz-go", () => franzGo(login()));
-  if (python !== undefined) await checks.check("our example in Python", withExample);
+  if (python !== undefined) await checks.check("the Python example", withExample);
   for (const client of inPython) await checks.check(`${client} in Python`, withPython(client));
 } finally {
   node.kill("SIGTERM");

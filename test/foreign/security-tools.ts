@@ -1,5 +1,5 @@
-// Apache's tools for ACLs, users and delegation tokens beside real Kafka's answers, on brokers where everybody has to
-// log in.
+// Runs Apache's ACL, user and delegation token tools against Gofka and Kafka and compares the
+// output. Both brokers require a login.
 //
 //   node test/foreign/security-tools.ts [--left gofka|kafka] [--only WORD,...] [--show]
 
@@ -43,7 +43,7 @@ function stepOf(main: string, name: string, words: readonly string[], expect?: R
 
 const acls = (name: string, words: string, expect?: RegExp): Step => ({
   ...stepOf(`${tools}.AclCommand`, name, words.split(" "), expect),
-  // Java's sets have an order of their own in each run.
+  // The order of Java's sets varies between runs.
   normalise: (text) =>
     text.replaceAll(/(?<=operations \[)[^\]]+/g, (list) => list.split(", ").toSorted().join(", ")),
 });
@@ -55,7 +55,7 @@ const users = (name: string, words: string, expect?: RegExp): Step =>
     expect,
   );
 
-/** Ids, codes and times are each broker's own; a table's columns are as wide as they have to be. */
+/** Masks ids, HMACs, times and column widths, which differ between brokers. */
 const tokens = (name: string, words: string, expect?: RegExp): Step => ({
   ...stepOf(`${tools}.DelegationTokenCommand`, name, words.split(" "), expect),
   normalise: (text) =>
@@ -72,7 +72,7 @@ const steps: readonly Step[] = [
   acls("add for a producer", "--add --allow-principal User:b --producer --topic t --idempotent"),
   acls("add for a consumer", "--add --allow-principal User:b --consumer --topic t --group g"),
   acls(
-    "add prefixed, for some hosts, and deny",
+    "add a prefixed deny rule for one host",
     "--add --deny-principal User:* --deny-host 10.0.0.1 --operation All --topic se --resource-pattern-type prefixed",
   ),
   acls("add for the cluster", "--add --allow-principal User:c --operation Describe --cluster"),
@@ -81,17 +81,17 @@ const steps: readonly Step[] = [
     "--add --allow-principal User:c --operation CreateTokens --user-principal User:a",
   ),
   acls(
-    "an operation that a topic has not",
+    "add an operation that topics don't have",
     "--add --allow-principal User:a --operation ClusterAction --topic t",
   ),
   acls("list", "--list", /User:b/),
   acls(
-    "list what concerns a topic",
+    "list the ACLs that match a topic",
     "--list --topic secret --resource-pattern-type match",
     /10\.0\.0\.1/,
   ),
   acls("remove", "--remove --force --allow-principal User:a --operation Read --topic t"),
-  acls("list what is left", "--list", /User:c/),
+  acls("list the remaining ACLs", "--list", /User:c/),
 
   users("none", "--describe"),
   users(
@@ -104,8 +104,8 @@ const steps: readonly Step[] = [
     "--alter --entity-name ann --add-config SCRAM-SHA-256=[password=p],SCRAM-SHA-512=[password=p]",
   ),
   users("describe", "--describe --entity-name ann", /iterations=8192/),
-  users("remove one", "--alter --entity-name ann --delete-config SCRAM-SHA-256"),
-  users("describe after that", "--describe --entity-name ann"),
+  users("remove a password", "--alter --entity-name ann --delete-config SCRAM-SHA-256"),
+  users("describe after removing", "--describe --entity-name ann"),
 
   tokens(
     "create",
@@ -113,17 +113,19 @@ const steps: readonly Step[] = [
     /CODE|User:ann/,
   ),
   tokens(
-    "create for another",
+    "create for another user",
     "--create --max-life-time-period 3600000 --owner-principal User:ann",
   ),
   tokens("describe", "--describe"),
-  tokens("describe of an owner", "--describe --owner-principal User:ann", /User:ann/),
-  tokens("renew one that there is not", "--renew --renew-time-period -1 --hmac AAAA"),
+  tokens("describe by owner", "--describe --owner-principal User:ann", /User:ann/),
+  tokens("renew an unknown token", "--renew --renew-time-period -1 --hmac AAAA"),
 ];
 
 const create = { request: CreateDelegationTokenRequest, response: CreateDelegationTokenResponse };
 
-/** Java's client is let in by a token, which the admin has got for ann; she may do nothing, and so sees no topics. */
+/**
+ * Logs in from Java with a token that admin created for ann. She has no ACLs and sees no topics.
+ */
 async function logInByToken(broker: Broker): Promise<void> {
   const connection = await openAs(broker.bootstrap, "admin", "admin-secret");
   const owner = { ownerPrincipalType: "User", ownerPrincipalName: "ann" };
@@ -150,7 +152,7 @@ try {
     await compare(checks, step, [left, right], given.show === true);
   }
   for (const broker of [left, right]) {
-    await checks.check(`a client logs in by a token: ${broker.name}`, () => logInByToken(broker));
+    await checks.check(`a client logs in with a token: ${broker.name}`, () => logInByToken(broker));
   }
 } finally {
   await left.stop();

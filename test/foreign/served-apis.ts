@@ -1,5 +1,5 @@
-// The APIs that Gofka serves, by the names that Apache's BrokerApiVersionsCommand prints. Each is
-// served in every version that Kafka 4.3 has.
+// The APIs that Gofka supports, named as BrokerApiVersionsCommand prints them. Each is supported in
+// every version that Kafka 4.3 has.
 
 export const servedApis: readonly string[] = [
   "Produce",

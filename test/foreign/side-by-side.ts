@@ -1,5 +1,5 @@
-// Runs the same Java tool against two brokers and holds the answers against each other, line by
-// line, once what must differ (ports, ids, paths, times) has been given one name.
+// Runs the same Java tool against two brokers and compares the output line by line, after masking
+// ports, ids, paths and times.
 
 import type { ChildProcess } from "node:child_process";
 import type { Broker } from "../../bench/broker.ts";
@@ -14,17 +14,17 @@ export type Step = {
   readonly main: string;
   readonly words: (broker: Broker) => readonly string[];
   readonly input?: string;
-  /** On top of what is always made alike. */
+  /** Applied after the standard masking. */
   readonly normalise?: Normalise;
-  /** The order of the lines says nothing. */
+  /** Ignores the order of the lines. */
   readonly anyOrder?: boolean;
-  /** What must be in both answers, so that two equal failures are not a success. */
+  /** Must match both outputs, so that two identical failures don't pass. */
   readonly expect?: RegExp;
-  /** Lines that may differ, each for a reason of its own. */
+  /** Lines that may differ, each with a reason. */
   readonly exceptions?: readonly { readonly line: RegExp; readonly reason: string }[];
 };
 
-/** Tools live for a second: no compiler of the second tier, and no second core for the collector. */
+/** The tools run for about a second, so skip the optimizing JIT and the parallel collector. */
 const jvm = ["-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-Xmx512m"];
 const quiet = "-Dorg.slf4j.simpleLogger.defaultLogLevel=error";
 
@@ -56,7 +56,7 @@ function linesOf(step: Step, broker: Broker, answer: Finished): readonly string[
   return [`exit ${answer.code}`, ...(step.anyOrder === true ? lines.toSorted() : lines)];
 }
 
-/** Lines of `left` that `right` lacks, as often as they occur. */
+/** Returns the lines of `left` that `right` lacks, counting duplicates. */
 function lacking(left: readonly string[], right: readonly string[]): readonly string[] {
   const rest = [...right];
   return left.filter((line) => {
@@ -66,7 +66,7 @@ function lacking(left: readonly string[], right: readonly string[]): readonly st
   });
 }
 
-/** Throws what is on one side only; else says how many lines there were beside the exit code. */
+/** Throws if the outputs differ. Otherwise reports the line count, not counting the exit code. */
 export function differences(
   [left, right]: readonly [readonly string[], readonly string[]],
   [leftName, rightName]: readonly [string, string],
@@ -77,10 +77,10 @@ export function differences(
   if (differing.length > 0) throw new Error(differing.slice(0, 80).join("\n"));
   if (left.join("\n") !== right.join("\n")) {
     throw new Error(
-      `the same lines in another order:\n${left.join("\n")}\n--\n${right.join("\n")}`,
+      `the same lines in a different order:\n${left.join("\n")}\n--\n${right.join("\n")}`,
     );
   }
-  return `${left.length - 1} lines alike`;
+  return `${left.length - 1} lines match`;
 }
 
 export async function compare(
@@ -95,7 +95,7 @@ export async function compare(
       const answer = await java(step.main, step.words(broker), step.input);
       const whole = `${answer.stdout}\n${answer.stderr}`;
       if (step.expect !== undefined && !step.expect.test(whole)) {
-        throw new Error(`${broker.name}: ${step.expect} is not in\n${whole.slice(0, 3_000)}`);
+        throw new Error(`${broker.name}: ${step.expect} doesn't match\n${whole.slice(0, 3_000)}`);
       }
       lines.push(linesOf(step, broker, answer));
     }
@@ -108,11 +108,11 @@ export async function compare(
 type Sides = {
   readonly checks: Checks;
   readonly brokers: readonly [Broker, Broker];
-  /** Of the command line: steps with this word alone; the answers are shown. */
+  /** Command-line options: `only` filters steps by name, and `show` prints their output. */
   readonly given: { readonly only?: unknown; readonly show?: unknown };
 };
 
-/** Steps before, while members of a group read on either side, and when they have gone. */
+/** Compares steps before, while and after group members consume on both brokers. */
 export async function compareAround(
   { checks, brokers, given }: Sides,
   steps: Readonly<Record<"before" | "during" | "after", readonly Step[]>>,

@@ -1,6 +1,6 @@
-// The short run that belongs to `npm test`: a node from the sources, kafkajs makes a topic and
-// produces, the TypeScript client reads the same bytes back and produces more. Nothing but npm packages
-// is needed; kcat has a word too where it is installed.
+// The smoke test that `npm test` runs against a node started from source. kafkajs creates a topic
+// and produces, and the TypeScript client produces more and reads everything back. Requires only
+// npm packages. If kcat is installed, it reads the topic too.
 
 import assert from "node:assert/strict";
 import { Kafka, logLevel } from "kafkajs";
@@ -77,12 +77,12 @@ await against(async (checks, bootstrap) => {
   await checks.check("the TypeScript client produces more, compressed", () =>
     produceMore(cluster, topic),
   );
-  await checks.check("the TypeScript client reads all of it", async () => {
+  await checks.check("the TypeScript client reads all records", async () => {
     assert.deepEqual(await readAll(cluster, topic), values);
   });
   cluster.close();
   if ((await run("kcat", ["-V"])).code === 0) {
-    await checks.check("kcat reads all of it", async () => {
+    await checks.check("kcat reads all records", async () => {
       const words = ["-b", bootstrap, "-C", "-t", topic, "-o", "beginning", "-e", "-q"];
       assert.deepEqual((await must("kcat", words)).trimEnd().split("\n"), values);
     });

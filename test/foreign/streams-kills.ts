@@ -1,5 +1,5 @@
-// Exactly-once with real processes: several run one application, and every few seconds one is killed, stands still or is
-// stopped. In the end each word must have been counted once.
+// Tests exactly-once stream processing with real processes. Several run the same application, and
+// every few seconds one is killed, paused or stopped. Each word must be counted exactly once.
 //
 //   node test/foreign/streams-kills.ts [--against kafka] [--minutes 20] [--processes 3]
 
@@ -48,7 +48,7 @@ class Instance {
     await ended;
   }
 
-  /** One of three kinds; it is at work again afterwards. */
+  /** Kills, pauses or stops the process at random, then gets it running again. */
   async trouble(): Promise<string> {
     const kind = ["killed", "frozen", "stopped"][Math.floor(Math.random() * 3)]!;
     if (kind === "frozen") {
@@ -67,7 +67,7 @@ class Instance {
   }
 }
 
-/** Everything that is committed in a topic now. */
+/** Returns all committed values in the topic. */
 async function readAll(client: Client, topic: string): Promise<string[]> {
   const texts: string[] = [];
   for (let partition = 0; partition < (await client.partitionCount(topic)); partition++) {
@@ -92,7 +92,7 @@ await against(async (checks, bootstrap) => {
   const wanted = new Map<string, number>();
   const troubles = new Map<string, number>();
   await checks.check(
-    `each word counts once while processes fail for ${spanMs / 60_000} min`,
+    `counts each word once while processes fail for ${spanMs / 60_000} min`,
     async () => {
       const producer = client.producer();
       const untilMs = realClock.monotonicMs() + spanMs;
@@ -136,7 +136,7 @@ async function mustBeCounted(client: Client, wanted: ReadonlyMap<string, number>
     if (realClock.monotonicMs() > untilMs) {
       const [word, count] = missing[0]!;
       throw new Error(
-        `${missing.length} words are not counted: ${word} ${last.get(word)} of ${count}`,
+        `${missing.length} words have the wrong count: ${word} ${last.get(word)} of ${count}`,
       );
     }
     await pause(1_000);

@@ -1,5 +1,5 @@
-// The examples of docs/examples in a fresh project, as a user makes it: `npm init`, the packed package and the test
-// runners from npm. Part of `npm test`.
+// Runs docs/examples in a fresh project, set up as a user would: `npm init`, then the packed
+// package and the test runners from npm. Part of `npm test`.
 //
 //   node test/foreign/test-runners.ts
 

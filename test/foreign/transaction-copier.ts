@@ -1,5 +1,5 @@
-// Apache's TransactionalMessageCopier with random aborts, while it and the broker are killed again and again: every
-// record of the input comes out once, in order.
+// Runs Apache's TransactionalMessageCopier with random aborts while it and the broker are killed
+// repeatedly. Every input record must be copied exactly once, in order.
 //
 //   node test/foreign/transaction-copier.ts [--against gofka|kafka] [--rounds 20] [--first 1]
 
@@ -42,7 +42,7 @@ async function create(topic: string, partitions: number): Promise<void> {
   await must("java", [...main, "--partitions", String(partitions)]);
 }
 
-/** Copies one partition to its end, whatever becomes of single attempts at it. */
+/** Copies one partition, restarting the tool until it reaches the end. */
 class Copier {
   readonly #words: readonly string[];
   #child: ChildProcess | undefined;
@@ -62,7 +62,7 @@ class Copier {
   async #insist(): Promise<void> {
     const untilMs = performance.now() + ROUND_MS;
     while (!(await this.#attempt())) {
-      if (performance.now() > untilMs) throw new Error("not copied in time");
+      if (performance.now() > untilMs) throw new Error("the copy didn't finish in time");
     }
   }
 
@@ -77,7 +77,7 @@ class Copier {
     this.#child = child;
     let said = "";
     child.stdout.on("data", (chunk: Buffer) => (said += chunk.toString()));
-    // It says how much is left whenever a transaction has ended.
+    // The tool prints the remaining record count after each transaction.
     child.on("close", (code) =>
       resolve(code === 0 && /"remaining":"?0"?\D/.test(said.slice(-500))),
     );

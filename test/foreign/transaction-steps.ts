@@ -1,8 +1,7 @@
-// What transactions have left in a topic, as kcat reads it, which is nobody's own client.
+// Reads committed records with kcat, which is independent of the clients under test.
 
 import { must } from "./harness.ts";
 
-/** Values of all committed records of a topic. */
 export async function committedValues(bootstrap: string, topic: string): Promise<string[]> {
   const committed = ["-X", "isolation.level=read_committed"];
   const words = ["-b", bootstrap, "-C", "-t", topic, "-o", "beginning", "-e", "-q", ...committed];

@@ -1,5 +1,5 @@
-// Apache's TransactionsCommand beside real Kafka's answers: a transaction that was committed, one that is open, and one
-// that an administrator aborts.
+// Runs Apache's TransactionsCommand against Gofka and Kafka and compares the output, for a
+// committed transaction, an open one, and one that an administrator aborts.
 //
 //   node test/foreign/transactions-tool.ts [--left gofka|kafka] [--show]
 
@@ -23,7 +23,7 @@ const { values: given } = parseArgs({
 });
 const TOPIC = "orders";
 
-/** Ids, times and how long something has lasted are each broker's own; what is in a table has its width. */
+/** Masks times, durations and column widths, which differ between brokers. */
 function alike(text: string): string {
   return text
     .replaceAll(/\b\d{13}\b/g, "TIME")
@@ -47,19 +47,19 @@ function step(name: string, words: readonly string[], expect?: RegExp): Step {
 const ofPartition = ["--topic", TOPIC, "--partition", "0"];
 const steps: readonly Step[] = [
   step("list", ["list"], /committed.*CompleteCommit/),
-  step("list those that run for an hour", ["list", "--duration-filter", "3600000"]),
-  step("list by a pattern", ["list", "--transactional-id-pattern", "op.*"], /open.*Ongoing/),
-  step("describe one that is committed", ["describe", "--transactional-id", "committed"]),
-  step("describe one that is open", ["describe", "--transactional-id", "open"], /Ongoing/),
-  step("describe one that nobody knows", ["describe", "--transactional-id", "absent"], /absent/),
+  step("list transactions older than an hour", ["list", "--duration-filter", "3600000"]),
+  step("list by id pattern", ["list", "--transactional-id-pattern", "op.*"], /open.*Ongoing/),
+  step("describe a committed transaction", ["describe", "--transactional-id", "committed"]),
+  step("describe an open transaction", ["describe", "--transactional-id", "open"], /Ongoing/),
+  step("describe an unknown transactional id", ["describe", "--transactional-id", "absent"], /absent/),
   step("describe producers", ["describe-producers", ...ofPartition], /ProducerId/),
-  step("find hanging ones", ["find-hanging", "--broker-id", "1"]),
-  step("abort where no transaction begins", ["abort", ...ofPartition, "--start-offset", "0"]),
-  step("abort the open one", ["abort", ...ofPartition, "--start-offset", "2"]),
-  step("describe producers after that", ["describe-producers", ...ofPartition], /None/),
+  step("find hanging transactions", ["find-hanging", "--broker-id", "1"]),
+  step("abort at an offset where no transaction starts", ["abort", ...ofPartition, "--start-offset", "0"]),
+  step("abort the open transaction", ["abort", ...ofPartition, "--start-offset", "2"]),
+  step("describe producers after the abort", ["describe-producers", ...ofPartition], /None/),
 ];
 
-/** The client stays: a transaction whose connection ends goes on all the same. */
+/** Commits one transaction and leaves another open. The client is never closed. */
 async function prepare({ port }: Broker): Promise<void> {
   const bootstrap = [{ host: "127.0.0.1", port }];
   const client = new Client({ sockets: tcpSockets, clock: realClock }, { bootstrap });
@@ -67,7 +67,7 @@ async function prepare({ port }: Broker): Promise<void> {
   const record = { value: "one coffee", partition: 0 };
   const committed = client.transactionalProducer({ transactionalId: "committed" });
   await committed.transaction((transaction) => void transaction.send(TOPIC, record));
-  // Its marker is there, and the next record behind it on both sides.
+  // Wait for the commit marker, so that the next record gets the same offset on both brokers.
   const reader = client.consumer([{ topic: TOPIC, partition: 0, offset: 0 }], {
     readCommitted: true,
   });

@@ -1,5 +1,5 @@
-// Clients of the metadata that keep account of what they were told: topics of which each has its own name,
-// and names that all of them create and delete. In the end what is there must agree with all of it.
+// Admin clients that record every result they get. They create uniquely named topics, and they race
+// to create and delete shared names. The final metadata must be consistent with all the results.
 
 import { setTimeout as sleep } from "node:timers/promises";
 import { Admin } from "../../../clients/node/src/admin.ts";
@@ -21,14 +21,14 @@ import type { TopicOperation } from "../../../simulator/src/checkers/topic-regis
 import { withoutOrder } from "../../../simulator/src/checkers/topic-register.ts";
 
 const REQUEST_TIMEOUT_MS = 5_000;
-/** A history is looked through for an order, which takes long where much is unknown. */
+/** Caps each history, because the linearizability search is slow when many outcomes are unknown. */
 const OPERATIONS_MAX = 12;
 const PAUSE_MS = 25;
 
 const quorumApi = { request: DescribeQuorumRequest, response: DescribeQuorumResponse };
 const metadataApi = { request: MetadataRequest, response: MetadataResponse };
 
-/** One connection to one node, whoever answers there. */
+/** A client that bootstraps from a single node. */
 export class NodeClient {
   private readonly cluster: Cluster;
   private readonly admin: Admin;
@@ -53,7 +53,7 @@ export class NodeClient {
     });
   }
 
-  /** The error code and the topic's id; undefined: nobody knows what came of it. */
+  /** Returns the error code and topic id, or undefined if the outcome is unknown. */
   create(name: string): Promise<{ errorCode: number; topicId: string } | undefined> {
     return new Promise((resolve) => {
       this.admin.createTopics([{ name, partitions: 1 }], (outcome) => {
@@ -71,7 +71,7 @@ export class NodeClient {
     });
   }
 
-  /** Who leads the metadata, by number from 0; undefined while nobody is known to. */
+  /** Returns the metadata leader's node index, or undefined if no leader is known. */
   async leader(): Promise<number | undefined> {
     const topics = [{ topicName: "__cluster_metadata", partitions: [{ partitionIndex: 0 }] }];
     const answer = await this.ask(quorumApi, { topics });
@@ -82,7 +82,7 @@ export class NodeClient {
     return partition.leaderId - 1;
   }
 
-  /** All topics with their ids, and how many brokers are alive; undefined without an answer. */
+  /** Returns all topics with their ids and the number of live brokers, or undefined on failure. */
   async metadata(): Promise<{ topics: Map<string, string[]>; brokers: number } | undefined> {
     const body = { topics: null, allowAutoTopicCreation: false };
     const answer = await this.ask(metadataApi, body);
@@ -103,7 +103,9 @@ export class Administrators {
   private isOver = false;
   private names = 0;
   unknown = 0;
-  /** When a topic was last acknowledged that was asked for after `since`. */
+  /**
+   * `acknowledgedMs` is the time from `since` to the first acknowledged topic requested after it.
+   */
   private since = Infinity;
   private acknowledgedMs: number | undefined;
 
@@ -119,7 +121,7 @@ export class Administrators {
     return [...this.histories.values()].reduce((sum, { length }) => sum + length, 0);
   }
 
-  /** Works until it is over; resolves when the last answer is there. */
+  /** Runs until `end()` is called. Resolves after the last response. */
   async work(): Promise<void> {
     await Promise.all(
       this.clients.flatMap((client) => [this.createOwn(client), this.contend(client)]),
@@ -135,7 +137,7 @@ export class Administrators {
     this.contended = name;
   }
 
-  /** From now on the first topic asked for and acknowledged counts. */
+  /** Starts timing how long it takes until a newly requested topic is acknowledged. */
   watch(): void {
     this.since = performance.now();
     this.acknowledgedMs = undefined;
@@ -183,16 +185,16 @@ export class Administrators {
     }
   }
 
-  /** What is there in the end, as one node tells it: everything acknowledged, once, by its id. */
+  /** Checks one node's final metadata: each acknowledged topic must exist once, with its id. */
   verify(topics: ReadonlyMap<string, readonly string[]>): void {
     const lost = [...this.created].filter(([name, id]) => topics.get(name)?.join() !== id);
-    if (lost.length > 0) throw new Error(`lost or doubled: ${JSON.stringify(lost.slice(0, 5))}`);
+    if (lost.length > 0) throw new Error(`lost or duplicated: ${JSON.stringify(lost.slice(0, 5))}`);
     const ids = [...topics.values()].flat();
-    if (new Set(ids).size !== ids.length) throw new Error("two topics of one id");
+    if (new Set(ids).size !== ids.length) throw new Error("two topics have the same id");
     for (const [name, history] of this.histories) {
       const disordered = withoutOrder(history, topics.has(name));
       if (disordered !== undefined) {
-        throw new Error(`${name} has no order: ${JSON.stringify(disordered)}`);
+        throw new Error(`the history of ${name} isn't linearizable: ${JSON.stringify(disordered)}`);
       }
     }
   }

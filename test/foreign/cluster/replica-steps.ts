@@ -1,5 +1,5 @@
-// What Apache's tools are asked about topics with several replicas: with all nodes there, with the third
-// stopped, and when it is back.
+// Apache tool invocations for replicated topics: with all nodes up, with the third stopped, and
+// after it restarts.
 
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
@@ -15,7 +15,7 @@ const topics = "TopicCommand";
 const election = "LeaderElectionCommand";
 const reassign = `${tools}.reassign.ReassignPartitionsCommand`;
 
-/** Each topic with its placement, and how many have to be in sync. */
+/** Topic name, replica assignment and min.insync.replicas. */
 const placed = [
   ["placed-3-2", "1:2:3,2:3:1,3:1:2", 2],
   ["placed-3-3", "1:2:3,2:3:1,3:1:2", 3],
@@ -23,7 +23,7 @@ const placed = [
   ["placed-1-1", "1,2,3", 1],
 ] as const;
 
-/** Kafka's order of who is in sync is by number. */
+/** Sorts the in-sync replicas by id, as Kafka does. */
 const inOrder = (text: string): string =>
   text.replaceAll(/Isr: ([\d,]+)/g, (_, ids: string) => `Isr: ${ids.split(",").toSorted().join()}`);
 
@@ -64,11 +64,11 @@ export const replicas: readonly Step[] = [
     step(
       0,
       `--create --topic ${topic} --replica-assignment ${assignment} --config min.insync.replicas=${minInSync}`,
-      { name: `replicas: ${topic} is made`, tool: topics, expect: /Created topic/ },
+      { name: `replicas: create ${topic}`, tool: topics, expect: /Created topic/ },
     ),
   ),
   step(1, "--create --topic refused --replica-assignment 1:9", {
-    name: "replicas: on a broker that there is not",
+    name: "replicas: create on an unknown broker",
     tool: topics,
     expect: /broker 9/,
     behind: (nodes) => allInSync(nodes),
@@ -77,20 +77,20 @@ export const replicas: readonly Step[] = [
     ...describe("", "all are in sync", /Isr: 1,2,3/),
     behind: async (nodes) => void (await nodes.stop(2)),
   },
-  describe("", "the third has stopped", /Elr: 3/),
+  describe("", "the third node is stopped", /Elr: 3/),
   describe("--under-replicated-partitions", "under-replicated", /Isr: 1,2\s/),
   describe("--under-min-isr-partitions", "under min.insync.replicas", /placed-2-2/),
   describe("--at-min-isr-partitions", "at min.insync.replicas", /placed-3-2/),
   describe("--unavailable-partitions", "without a leader", /Leader: none/),
   ...(["preferred", "unclean"] as const).map((type) =>
     step(1, `--election-type ${type} --topic placed-1-1 --partition 2`, {
-      name: `replicas: nobody can lead, ${type}`,
+      name: `replicas: ${type} election without a candidate`,
       tool: election,
       expect: /could not be elected/,
     }),
   ),
   step(1, `--create --topic ${LATE} --partitions 1 --replication-factor 3`, {
-    name: "replicas: one of them on a node that is away",
+    name: "replicas: create with a replica on a stopped node",
     tool: topics,
     expect: /Created topic/,
     behind: async (nodes) => {
@@ -100,7 +100,7 @@ export const replicas: readonly Step[] = [
   }),
   describe("--under-replicated-partitions", "all are in sync again", /^/),
   step(1, "--execute --reassignment-json-file", {
-    name: "replicas: a partition moves",
+    name: "replicas: reassign a partition",
     tool: reassign,
     expect: /Successfully started/,
     words: (nodes) => [
@@ -112,12 +112,12 @@ export const replicas: readonly Step[] = [
   }),
   ...(
     [
-      ["to a broker that there is not", [2, 9], /Unknown broker id 9/],
-      ["to one broker twice", [2, 2], /duplicate entries/],
+      ["to an unknown broker", [2, 9], /Unknown broker id 9/],
+      ["to the same broker twice", [2, 2], /duplicate entries/],
     ] as const
   ).map(([where, to, expect]) =>
     step(1, "", {
-      name: `replicas: a partition moves ${where}`,
+      name: `replicas: reassign a partition ${where}`,
       tool: reassign,
       expect,
       words: (nodes) => [

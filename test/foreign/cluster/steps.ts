@@ -1,5 +1,5 @@
-// What Apache's tools for clusters are asked, in order: `before` with all nodes there, `after` with the
-// third stopped and forgotten.
+// Invocations of Apache's cluster tools, in order. `before` runs with all nodes up. `after` stops
+// and unregisters the third node.
 
 import { setTimeout as sleep } from "node:timers/promises";
 import type { ThreeNodes } from "./three.ts";
@@ -10,10 +10,10 @@ export type Step = {
   readonly name: string;
   readonly main: string;
   readonly words: (cluster: ThreeNodes) => readonly string[];
-  /** What must be in both answers, so that two equal failures are not a success. */
+  /** Must match both outputs, so that two identical failures don't pass. */
   readonly expect: RegExp;
   readonly normalise?: (text: string) => string;
-  /** What is done on each side behind it. */
+  /** Runs on each cluster after the step. */
   readonly behind?: (cluster: ThreeNodes) => Promise<void>;
 };
 
@@ -32,7 +32,7 @@ export function step(node: number, words: string, { tool, ...rest }: Command): S
   };
 }
 
-/** Who leads is chance, and so is how far the log is. */
+/** Masks the leader and the log position, which vary between runs. */
 const withoutPlaces = (text: string): string =>
   text
     .replaceAll(
@@ -43,13 +43,13 @@ const withoutPlaces = (text: string): string =>
     .replaceAll(/^(\d)\s+([\w-]{22})\s+\d+\s+(\d+|-1)\s+(\d+|-1)\s+(\d+|-1)\s+/gm, "$1 $2 PLACE ");
 
 const withoutEpoch = (text: string): string => text.replaceAll(/Epoch: \d+/g, "Epoch: N");
-/** Features that only one of the two has (docs/COMPATIBILITY.md). */
+/** Removes the features that only one of the two brokers has (docs/COMPATIBILITY.md). */
 const withoutOthers = (text: string): string =>
   withoutEpoch(text).replaceAll(
     /^(Feature: )?(transaction|share|streams|eligible\.leader\.replicas|kraft|gofka)\.version\b.*$/gm,
     "",
   );
-/** The number of the controller that says so. */
+/** Masks the id of the responding controller. */
 const anyController = (text: string): string => text.replaceAll(/controller \d+/g, "controller N");
 
 const quorum = "MetadataQuorumCommand";
@@ -61,7 +61,7 @@ const election = "LeaderElectionCommand";
 export const before: readonly Step[] = [
   ...[0, 1, 2].map((node) =>
     step(node, "describe --status", {
-      name: `quorum: status, of node ${node + 1}`,
+      name: `quorum: status from node ${node + 1}`,
       tool: quorum,
       expect: /CurrentVoters:.*"id": 3/s,
       normalise: withoutPlaces,
@@ -74,62 +74,62 @@ export const before: readonly Step[] = [
     normalise: withoutPlaces,
   }),
   step(2, "describe --replication --human-readable", {
-    name: "quorum: followers were heard of a moment ago",
+    name: "quorum: followers fetched recently",
     tool: quorum,
     expect: /(ms ago[\s\S]*){6}/,
     normalise: (text) => withoutPlaces(text.replaceAll(/\d+ ms ago/g, "0")),
   }),
   step(0, "describe", {
-    name: "features: described",
+    name: "features: describe",
     tool: feature,
     expect: /metadata\.version.*4\.3-IV0/,
     normalise: withoutOthers,
   }),
   step(1, "disable --feature group.version --dry-run", {
-    name: "features: disabled, to see whether it could be",
+    name: "features: disable with --dry-run",
     tool: feature,
     expect: /can be disabled/,
   }),
   step(1, "downgrade --feature group.version=0", {
-    name: "features: downgraded",
+    name: "features: downgrade",
     tool: feature,
     expect: /group\.version was downgraded to 0/,
   }),
   step(2, "describe", {
-    name: "features: described by another node",
+    name: "features: describe through another node",
     tool: feature,
     expect: /group\.version.*FinalizedVersionLevel: 0/,
     normalise: withoutOthers,
   }),
   step(0, "upgrade --feature group.version=1", {
-    name: "features: upgraded",
+    name: "features: upgrade",
     tool: feature,
     expect: /group\.version was upgraded to 1/,
   }),
   step(0, "upgrade --feature group.version=2", {
-    name: "features: a level that there is not",
+    name: "features: upgrade to an unknown level",
     tool: feature,
     expect: /Could not upgrade group\.version/,
     normalise: anyController,
   }),
   step(0, "downgrade --metadata 3.3-IV3", {
-    name: "features: metadata that would be lost",
+    name: "features: downgrade that would lose metadata",
     tool: feature,
     expect: /Could not downgrade metadata\.version/,
   }),
   step(0, "downgrade --unsafe --metadata 3.3-IV3", {
-    name: "features: metadata that would be lost, unsafely",
+    name: "features: unsafe downgrade that would lose metadata",
     tool: feature,
     expect: /Could not downgrade metadata\.version/,
   }),
   step(0, "downgrade --feature metadata.version=40", {
-    name: "features: a metadata version that there is not",
+    name: "features: downgrade to an unknown metadata version",
     tool: feature,
     expect: /Could not downgrade metadata\.version/,
     normalise: anyController,
   }),
   step(0, "version-mapping --release-version 4.3", {
-    name: "features: what a release has",
+    name: "features: version mapping of a release",
     tool: feature,
     expect: /metadata\.version=30/,
   }),
@@ -146,13 +146,13 @@ export const before: readonly Step[] = [
     expect: /(PLAINTEXT|127\.0\.0\.1)/,
   },
   {
-    name: "cluster: a broker that there is not",
+    name: "cluster: unregister an unknown broker",
     main: `${tools}.${cluster}`,
     words: (nodes) => ["unregister", ...at(nodes, 1), "--id", "77"],
     expect: /77/,
   },
   step(1, "--election-type preferred --all-topic-partitions", {
-    name: "election: of all, none is needed",
+    name: "election: not needed for any partition",
     tool: election,
     expect: /^/,
   }),
@@ -162,7 +162,7 @@ export const before: readonly Step[] = [
     expect: /twelve-5/,
   }),
   step(2, "--election-type unclean --topic nowhere --partition 0", {
-    name: "election: of a topic that there is not",
+    name: "election: unknown topic",
     tool: election,
     expect: /nowhere/,
   }),
@@ -176,14 +176,14 @@ export const before: readonly Step[] = [
 async function stopThird(nodes: ThreeNodes): Promise<void> {
   if (nodes.nodes[2] === undefined) return;
   await nodes.stop(2);
-  // Whoever leads may have to be found anew.
+  // Allow time for a new leader election.
   await sleep(2_000);
 }
 
-/** The third leads four partitions, and nobody can take them over. */
+/** The third node leads four partitions that have no other replica. */
 export const after: readonly Step[] = [
   {
-    name: "quorum: the third votes no more",
+    name: "quorum: remove the third voter",
     main: `${tools}.${quorum}`,
     words: (nodes) => [
       ...at(nodes, 0),
@@ -196,7 +196,7 @@ export const after: readonly Step[] = [
     expect: /Removed\s+KRaft controller 3/,
   },
   {
-    name: "quorum: nor can it be removed again",
+    name: "quorum: remove the third voter again",
     main: `${tools}.${quorum}`,
     words: (nodes) => [
       ...at(nodes, 1),
@@ -210,7 +210,7 @@ export const after: readonly Step[] = [
     normalise: (text) => text.replaceAll(/(VoterNotFoundException:).*/g, "$1 WORDS"),
   },
   {
-    name: "quorum: the third votes again",
+    name: "quorum: add the third voter back",
     main: `${tools}.${quorum}`,
     words: (nodes) => [...at(nodes, 1), "--command-config", nodes.file(2), "add-controller"],
     expect: /Added\s+controller 3/,
@@ -224,19 +224,19 @@ export const after: readonly Step[] = [
     normalise: (text) => text.replaceAll(/Partition: \d+/g, "Partition: N"),
   }),
   {
-    name: "cluster: endpoints, with those that are fenced",
+    name: "cluster: endpoints, including fenced brokers",
     main: `${tools}.${cluster}`,
     words: (nodes) => ["list-endpoints", ...at(nodes, 1), "--include-fenced-brokers"],
     expect: /fenced/,
   },
   {
-    name: "cluster: the third is forgotten",
+    name: "cluster: unregister the third node",
     main: `${tools}.${cluster}`,
     words: (nodes) => ["unregister", ...at(nodes, 1), "--id", "3"],
     expect: /Broker 3 is no longer registered/,
   },
   {
-    name: "cluster: endpoints of what is left",
+    name: "cluster: endpoints of the remaining nodes",
     main: `${tools}.${cluster}`,
     words: (nodes) => ["list-endpoints", ...at(nodes, 0), "--include-fenced-brokers"],
     expect: /127\.0\.0\.1/,

@@ -1,5 +1,5 @@
-// Three nodes as processes of their own, Gofka's or real Kafka's, each broker and controller. Ports stay
-// as they are, so that a node can be killed and started again.
+// A cluster of three Gofka or Kafka processes, each both broker and controller. Ports are fixed so
+// that a node can be killed and restarted.
 
 import { spawnSync } from "node:child_process";
 import { randomBytes } from "node:crypto";
@@ -16,9 +16,9 @@ export const NODES = 3;
 type Settings = Readonly<Record<string, string>>;
 export type ClusterOptions = {
   readonly settings?: Settings;
-  /** Of one node, beside those of all. */
+  /** Additional settings for one node. */
   readonly own?: (node: number) => Settings;
-  /** Where `node` reaches `voter`, if not directly: a proxy between them. */
+  /** Returns the port that `node` uses to reach `voter`, to put a proxy between them. */
   readonly wayTo?: (node: number, voter: number, port: number) => number;
 };
 
@@ -62,10 +62,10 @@ export class ThreeNodes {
     return cluster;
   }
 
-  /** The node with that number, which is running. */
+  /** Returns the node at this index. Throws if it isn't running. */
   node(at: number): Broker {
     const node = this.nodes[at];
-    if (node === undefined) throw new Error(`node ${at + 1} is not there`);
+    if (node === undefined) throw new Error(`node ${at + 1} isn't running`);
     return node;
   }
 
@@ -73,7 +73,9 @@ export class ThreeNodes {
     return this.nodes.filter((node) => node !== undefined);
   }
 
-  /** What the node is configured with, as a file: tools that add a voter read it. */
+  /**
+   * Writes the node's settings to a properties file, which the tool that adds a voter also reads.
+   */
   file(at: number): string {
     const file = join(this.directories[at]!, "server.properties");
     const lines = Object.entries(this.settings(at)).map(([name, value]) => `${name}=${value}\n`);
@@ -146,7 +148,10 @@ export class ThreeNodes {
     };
   }
 
-  /** The id of a new cluster follows from its voters, which nodes that go different ways see differently. */
+  /**
+   * Sets the cluster id explicitly. By default it's derived from the voters' addresses, which
+   * differ between nodes behind proxies.
+   */
   private name(at: number): void {
     mkdirSync(join(this.directories[at]!, "data"), { recursive: true });
     const lines = [

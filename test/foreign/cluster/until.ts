@@ -1,10 +1,10 @@
-// Waiting for what is going to be so.
+// Polling with a timeout.
 
 import { setTimeout as sleep } from "node:timers/promises";
 
 const POLL_MS = 20;
 
-/** The first thing found; an error when nothing is in time. */
+/** Returns the first value from `found` that isn't undefined. Throws after `withinMs`. */
 export async function until<T>(
   what: string,
   withinMs: number,
@@ -14,7 +14,7 @@ export async function until<T>(
   for (;;) {
     const value = await found();
     if (value !== undefined) return value;
-    if (performance.now() > deadlineMs) throw new Error(`not within ${withinMs} ms: ${what}`);
+    if (performance.now() > deadlineMs) throw new Error(`timed out after ${withinMs} ms waiting until ${what}`);
     await sleep(POLL_MS);
   }
 }

@@ -1,5 +1,5 @@
-// Wires between nodes that can be cut in one direction: a proxy for each node and each voter that it
-// dials. What is sent meanwhile arrives when the wire is whole again, as TCP has it.
+// Links between nodes that can be cut in one direction, using one proxy per node and voter. As with
+// TCP, data sent while a link is cut arrives once it's restored.
 
 import type { Socket } from "node:net";
 import { connect, createServer } from "node:net";
@@ -64,13 +64,13 @@ export class Ways {
     return ways;
   }
 
-  /** Where `node` is to reach `voter`, who listens on `port`. */
+  /** Returns the proxy port that `node` uses to reach `voter`, which listens on `port`. */
   to(node: number, voter: number, port: number): number {
     this.targets.set(voter, port);
     return this.ports.get(`${node} ${voter}`)!;
   }
 
-  /** What the node says reaches nobody, or what others say does not reach it. */
+  /** Blocks all traffic from the node, or all traffic to it. */
   cut(node: number, direction: "from" | "to"): void {
     for (let other = 0; other < NODES; other++) {
       if (other === node) continue;

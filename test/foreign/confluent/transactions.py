@@ -1,8 +1,8 @@
-"""Transactions of confluent-kafka: commit, abort, a fenced producer, offsets of a group.
+"""Tests confluent-kafka's transactions: commit, abort, fencing and group offsets.
 
     python transactions.py HOST:PORT NAME
 
-Prints a line for each step that went as it should, and ends with an exception where one did not.
+Prints a line for each step that passes, and raises an exception at the first failure.
 """
 
 import sys
@@ -62,7 +62,7 @@ write(newer, "c")
 try:
     older.produce(topic, "zombie")
     older.commit_transaction(30)
-    raise AssertionError("a fenced producer has committed")
+    raise AssertionError("a fenced producer was able to commit")
 except KafkaException as failed:
     assert failed.args[0].fatal(), failed
 assert committed_values() == ["a", "b", "c"], committed_values()

@@ -1,11 +1,11 @@
-// What differs on purpose in the APIs of ACLs.
+// Intentional differences in the ACL APIs.
 
 import type { Exception } from "./exceptions.ts";
 
 export const acls: readonly Exception[] = [
   {
-    name: "codes of filters in CreateAcls",
-    reason: "ANY and MATCH are INVALID_REQUEST; Kafka answers UNKNOWN_SERVER_ERROR",
+    name: "filter-only values in CreateAcls",
+    reason: "ANY and MATCH return INVALID_REQUEST; Kafka returns UNKNOWN_SERVER_ERROR",
     api: /^CreateAcls$/,
     path: /^results\[\d+\]\.error(Code|Message)$/,
     kafka: /^(-1|null)$/,

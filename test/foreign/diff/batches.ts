@@ -1,4 +1,4 @@
-// Record batches for scenarios: good ones by default, and what may be wrong with them.
+// Builds valid and invalid record batches for scenarios.
 
 import type { BatchOptions, RecordDraft } from "../../../protocol/src/kafka/record-batch.ts";
 import {
@@ -17,7 +17,7 @@ export type Record = {
   readonly headers?: RecordDraft["headers"];
 };
 
-/** Long before any test runs, and so told apart from a broker's own time. */
+/** A timestamp far enough in the past that it can't be mistaken for one set by a broker. */
 export const longAgo = 1_000_000_000_000;
 
 const draftOf = ({ key = null, value = null, at = longAgo, headers }: Record): RecordDraft => ({
@@ -40,7 +40,7 @@ export const three: readonly Record[] = [
   { key: "k3", value: "three", at: longAgo + 5 },
 ];
 
-/** Of an idempotent producer. */
+/** A batch from an idempotent producer. */
 export function numbered(
   producerId: number,
   producerEpoch: number,
@@ -52,14 +52,14 @@ export function numbered(
 
 type Change = (bytes: Uint8Array<ArrayBuffer>) => void;
 
-/** Changed, and with a checksum that says so. */
+/** Applies `change` and recomputes the checksum. */
 export function changed(change: Change, bytes = batch()): Uint8Array<ArrayBuffer> {
   change(bytes);
   stampCrc(bytes);
   return bytes;
 }
 
-/** Changed behind the checksum's back. */
+/** Applies `change` without recomputing the checksum. */
 export function broken(change: Change, bytes = batch()): Uint8Array<ArrayBuffer> {
   change(bytes);
   return bytes;

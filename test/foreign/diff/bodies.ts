@@ -1,5 +1,6 @@
-// From a scenario's body to a message of one version: placeholders replaced, fields that the version
-// lacks left out, every int64 a bigint, so that no value is out of reach.
+// Converts a scenario's request body to a message of one version. Placeholders are replaced, fields
+// that the version lacks are dropped, and every int64 becomes a bigint so that any value can be
+// sent.
 
 import type { AnyField, Message, Shape, Spec } from "../../../protocol/src/kafka/schema.ts";
 import { isField } from "../../../protocol/src/kafka/schema/target.ts";
@@ -9,7 +10,7 @@ import { Kept, unknownId } from "./scenario.ts";
 export type KeptValue = number | string | Uint8Array;
 
 export type Names = {
-  /** Before the names of this scenario's topics. */
+  /** Prefix of this scenario's topic names. */
   readonly stem: string;
   readonly ids: ReadonlyMap<string, string>;
   readonly kept: ReadonlyMap<string, KeptValue>;
@@ -37,7 +38,7 @@ export function draftOf(message: Message<Shape>, version: number, body: Body, na
 
 function structOf(shape: Shape, version: number, body: Body, names: Names): Body {
   const strange = Object.keys(body).find((name) => !(name in shape));
-  if (strange !== undefined) throw new Error(`there is no field ${strange}`);
+  if (strange !== undefined) throw new Error(`unknown field ${strange}`);
   const draft: Record<string, unknown> = {};
   for (const [name, { spec }] of Object.entries(shape)) {
     if (version < spec.since || version > spec.last) continue;
@@ -62,7 +63,7 @@ function valueOf(spec: Spec, version: number, given: unknown, names: Names): unk
   }
   if (spec.wire === "struct") return structOf(spec.element as Shape, version, value as Body, names);
   if (spec.wire === "int64") return BigInt(value as number);
-  // What no answer has told.
+  // A kept value that no response has supplied.
   if (spec.wire === "string" && typeof value === "number") return "";
   return typeof value === "string" ? textOf(value, names) : value;
 }

@@ -1,11 +1,11 @@
-// Two answers, field by field.
+// Compares two responses field by field.
 
 import { isDeepStrictEqual } from "node:util";
 import { Members } from "./normalise.ts";
 import type { Heard } from "./side.ts";
 
 export type Difference = {
-  /** As `topics{~a}.partitions[0].errorCode`; "" is the answer as a whole. */
+  /** For example `topics{~a}.partitions[0].errorCode`. "" means the whole response. */
   readonly path: string;
   readonly kafka: unknown;
   readonly gofka: unknown;

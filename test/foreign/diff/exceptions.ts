@@ -1,5 +1,5 @@
-// The differences that are meant to be: each has a name and a reason, and docs/COMPATIBILITY.md tells
-// users of it. Whatever differs and is not named here fails the run.
+// Intentional differences from Kafka. Each has a name and a reason, and is documented in
+// docs/COMPATIBILITY.md. Any other difference fails the run.
 
 import { handlers } from "../../../src/actors/front-door/handlers/index.ts";
 import { apis } from "../../../protocol/src/kafka/api-keys.ts";
@@ -14,11 +14,11 @@ export type Exception = {
   readonly name: string;
   readonly reason: string;
   readonly api: RegExp;
-  /** Else all of the API's. */
+  /** Default: all of the API's scenarios. */
   readonly scenario?: RegExp;
   readonly path: RegExp;
   readonly versions?: readonly [min: number, max: number];
-  /** What each answers, as JSON; else whatever. */
+  /** Matched against each broker's value, as JSON. Default: any value. */
   readonly kafka?: RegExp;
   readonly gofka?: RegExp;
 };
@@ -28,31 +28,31 @@ const nothing = /^null$/;
 const said = /^"\(words\)"$/;
 const failure = /^-1$/;
 
-/** What a look at the log shows after one side has refused what the other one took. */
+/** Fetch fields that differ after one broker rejected a batch that the other accepted. */
 const aftermath =
   /^responses\{.* 0\}\.(highWatermark|lastStableOffset|records\[\d+\](\.records\[0\]\.(value|offset))?)$/;
 
-/** Of controllers, of 4.4, or served where telemetry is: Kafka does not tell of them either. */
+/** APIs that Kafka doesn't advertise either: controller-only, new in 4.4, or telemetry. */
 const notOfBrokers = new Set([52, 53, 54, 56, 58, 59, 62, 63, 67, 70, 71, 72, 73, 82, 93, 94]);
 
-/** What is not served is not advertised; the list gets shorter with every API that is. */
+/** Unsupported APIs aren't advertised. This list shrinks as handlers are added. */
 const notServed: readonly Exception[] = apis
   .filter(({ key }) => !handlers.some(({ apiKey }) => apiKey === key))
   .filter(({ key }) => !notOfBrokers.has(key))
   .map(({ name, key }) => ({
-    name: `${name} is not served`,
-    reason: "it comes with the part of Kafka that it belongs to",
+    name: `${name} isn't supported`,
+    reason: "it belongs to a Kafka feature that Gofka doesn't have yet",
     api: /^ApiVersions$/,
     path: new RegExp(`^apiKeys\\{${key}\\}$`),
     gofka: absent,
   }));
 
-/** Levels of what is not there, or cannot be turned off. */
+/** Feature levels for things that Gofka lacks or can't turn off. */
 const features: readonly Exception[] = [
-  ["share.version", "share groups are not served yet"],
-  ["streams.version", "streams groups are not served yet"],
-  ["kraft.version", "the metadata log's quorum is Gofka's own"],
-  ["eligible.leader.replicas.version", "there is one replica, and so no one to be eligible"],
+  ["share.version", "share groups aren't supported yet"],
+  ["streams.version", "streams groups aren't supported yet"],
+  ["kraft.version", "Gofka has its own metadata quorum protocol"],
+  ["eligible.leader.replicas.version", "with a single replica, no other replica can be eligible"],
 ].map(([feature, reason]) => ({
   name: `no ${feature}`,
   reason: reason!,
@@ -63,54 +63,54 @@ const features: readonly Exception[] = [
 
 const produced: readonly Exception[] = [
   {
-    name: "Produce says why",
-    reason: "a refusal has words for people beside its code; Kafka has them for a few only",
+    name: "error messages in Produce",
+    reason: "every error comes with a message; Kafka has messages for only a few",
     api: /^Produce$/,
     path: /\.partitionResponses\{-?\d+\}\.errorMessage$/,
     kafka: nothing,
     gofka: said,
   },
   {
-    name: "a partition twice in Produce",
-    reason: "both batches are written and answered; Kafka drops the first one without a word",
+    name: "a duplicate partition in Produce",
+    reason: "both batches are written and acknowledged; Kafka silently drops the first",
     api: /^Produce$/,
-    scenario: /^a partition twice$/,
+    scenario: /^a duplicate partition$/,
     path: /\.partitionResponses\{0 \(2\)\}$/,
     kafka: absent,
   },
   {
-    name: "a partition twice in Produce: the log",
+    name: "a duplicate partition in Produce: the log",
     reason: "as above",
     api: /^Fetch$/,
-    scenario: /^Produce: a partition twice$/,
+    scenario: /^Produce: a duplicate partition$/,
     path: aftermath,
   },
   {
-    name: "no records in Produce",
-    reason: "null is answered with INVALID_RECORD; Kafka fails over it and gives no answer ever",
+    name: "null records in Produce",
+    reason: "returns INVALID_RECORD; Kafka fails internally and never responds",
     api: /^Produce$/,
-    scenario: /^no records$/,
+    scenario: /^null records$/,
     path: /^$/,
     kafka: /^"\(silence\)"$/,
   },
   {
-    name: "bytes behind a batch",
-    reason: "they are refused; Kafka drops them without a word",
+    name: "trailing bytes after a batch",
+    reason: "they're rejected; Kafka silently drops them",
     api: /^Produce$/,
-    scenario: /^a batch and bytes behind it$/,
+    scenario: /^trailing bytes after a batch$/,
     path: /\.(errorCode|baseOffset|logStartOffset)$/,
     gofka: /^(87|-1)$/,
   },
   {
-    name: "bytes behind a batch: the log",
+    name: "trailing bytes after a batch: the log",
     reason: "as above",
     api: /^Fetch$/,
-    scenario: /^Produce: a batch and bytes behind it$/,
+    scenario: /^Produce: trailing bytes after a batch$/,
     path: aftermath,
   },
   {
-    name: "a batch's length that overflows",
-    reason: "INVALID_RECORD; Kafka's arithmetic fails and it answers UNKNOWN_SERVER_ERROR",
+    name: "a batch length that overflows",
+    reason: "INVALID_RECORD; Kafka overflows and returns UNKNOWN_SERVER_ERROR",
     api: /^Produce$/,
     scenario: /^a length that overflows$/,
     path: /\.errorCode$/,
@@ -119,9 +119,9 @@ const produced: readonly Exception[] = [
   },
   {
     name: "offsets within a batch",
-    reason: "they must count up by one, compressed or not; Kafka looks at compressed batches only",
+    reason: "they must be consecutive in every batch; Kafka checks only compressed batches",
     api: /^Produce$/,
-    scenario: /^offsets within a batch that are not in order$/,
+    scenario: /^out-of-order offsets within a batch$/,
     path: /\.(errorCode|baseOffset)$/,
     gofka: /^(87|-1)$/,
   },
@@ -129,23 +129,23 @@ const produced: readonly Exception[] = [
     name: "offsets within a batch: the log",
     reason: "as above",
     api: /^Fetch$/,
-    scenario: /^Produce: offsets within a batch that are not in order$/,
+    scenario: /^Produce: out-of-order offsets within a batch$/,
     path: aftermath,
   },
   {
     name: "records that do not decompress",
-    reason: "an error of the record, or of the codec; Kafka answers UNKNOWN_SERVER_ERROR",
+    reason: "a record or codec error; Kafka returns UNKNOWN_SERVER_ERROR",
     api: /^Produce$/,
-    scenario: /^(a codec that the records are not in|zstd that is none)$/,
+    scenario: /^(records that don't match their codec|invalid zstd data)$/,
     path: /\.errorCode$/,
     kafka: failure,
     gofka: /^(76|87)$/,
   },
   {
-    name: "records in a codec that there is not, before version 7",
-    reason: "as above; Kafka has not looked at the log by then",
+    name: "records that don't match their codec, before version 7",
+    reason: "as above; Kafka fails before it reads the log start offset",
     api: /^Produce$/,
-    scenario: /^a codec that the records are not in$/,
+    scenario: /^records that don't match their codec$/,
     path: /\.logStartOffset$/,
     versions: [5, 6],
     kafka: failure,
@@ -155,8 +155,8 @@ const produced: readonly Exception[] = [
 
 const read: readonly Exception[] = [
   {
-    name: "batches are not cut",
-    reason: "a response holds whole batches; Kafka fills it up with a part of the next one",
+    name: "no partial batches",
+    reason: "a response holds whole batches; Kafka fills it with part of the next batch",
     api: /^Fetch$/,
     path: /\.records\[\d+\]$/,
     kafka: /^"\(a part of a batch\)"$/,
@@ -164,7 +164,7 @@ const read: readonly Exception[] = [
   },
   {
     name: "the largest timestamp after records were deleted",
-    reason: "of the records that are left; Kafka names one that is gone",
+    reason: "only remaining records count; Kafka returns a deleted one",
     api: /^ListOffsets$/,
     scenario: /^after records were deleted$/,
     path: /\.offset$/,
@@ -172,15 +172,15 @@ const read: readonly Exception[] = [
     gofka: /^4$/,
   },
   {
-    name: "a topic by neither name nor id",
-    reason: "INVALID_TOPIC_EXCEPTION for it alone; Kafka fails as a whole, UNKNOWN_SERVER_ERROR",
+    name: "a topic with neither name nor id",
+    reason: "INVALID_TOPIC_EXCEPTION for that topic; Kafka fails the request with UNKNOWN_SERVER_ERROR",
     api: /^Metadata$/,
     scenario: /^by id$/,
     path: /^(brokers\{1\}|clusterId|controllerId|errorCode|topics\{ \(no id\)\}\.errorCode|topics\{\S+-b \(.*\)\})$/,
   },
   {
     name: "a topic without a name",
-    reason: "INVALID_TOPIC_EXCEPTION; Kafka fails over it, UNKNOWN_SERVER_ERROR",
+    reason: "INVALID_TOPIC_EXCEPTION; Kafka returns UNKNOWN_SERVER_ERROR",
     api: /^DescribeTopicPartitions$/,
     scenario: /^topics$/,
     path: /^topics\[0\]\.(errorCode|topicAuthorizedOperations)$/,
@@ -191,35 +191,35 @@ const read: readonly Exception[] = [
 
 const grouped: readonly Exception[] = [
   {
-    name: "coordinators of share groups",
-    reason: "share groups are not served yet",
+    name: "share group coordinators",
+    reason: "share groups aren't supported yet",
     api: /^FindCoordinator$/,
-    scenario: /^(shares of groups|kinds of keys)$/,
+    scenario: /^(share groups|key types)$/,
     path: /^(coordinators\[0\]\.)?(nodeId|host|port|errorCode|errorMessage)$/,
     gofka: /^(-1|""|15|42|"\(words\)")$/,
   },
   {
-    name: "groups of which nothing is left",
-    reason: "they are gone at once; Kafka forgets them when it next looks, minutes later",
+    name: "groups without members or offsets",
+    reason: "they're removed immediately; Kafka removes them in its next cleanup, minutes later",
     api: /^DescribeGroups$/,
-    scenario: /^(JoinGroup: what is no request to join|LeaveGroup: who has only been given an id)$/,
+    scenario: /^(JoinGroup: invalid requests|LeaveGroup: a pending member)$/,
     path: /^groups\{\S+-g\}\.(errorCode|errorMessage|groupState|protocolType)$/,
     gofka: /^(69|"\(words\)"|"Dead"|"")$/,
   },
   {
-    name: "the epoch of a member with a pattern",
-    reason: "its pattern is matched when it comes; Kafka does so afterwards, and counts that later",
+    name: "the epoch of a member with a regex subscription",
+    reason: "the regex is resolved on join; Kafka resolves it later and bumps the epoch then",
     api: /^ConsumerGroupHeartbeat$/,
-    scenario: /^patterns of topics$/,
+    scenario: /^regex subscriptions$/,
     path: /^memberEpoch$/,
     kafka: /^1$/,
     gofka: /^2$/,
   },
   {
-    name: "groups of which nothing is left: their offsets",
+    name: "groups without members or offsets: OffsetDelete",
     reason: "as above",
     api: /^OffsetDelete$/,
-    scenario: /^of a group without members$/,
+    scenario: /^an empty group$/,
     path: /^errorCode$/,
     kafka: /^0$/,
     gofka: /^69$/,
@@ -228,28 +228,28 @@ const grouped: readonly Exception[] = [
 
 const settings: readonly Exception[] = [
   {
-    name: "configs of Gofka's own",
-    reason: "gofka.flush.policy and its like are listed beside Kafka's",
+    name: "Gofka's own configs",
+    reason: "gofka.flush.policy and other gofka.* configs are listed alongside Kafka's",
     api: /^(CreateTopics|DescribeConfigs)$/,
     path: /\.configs\{gofka(\.\w+)+\}$/,
     kafka: absent,
   },
   {
-    name: "min.insync.replicas is nobody's setting",
-    reason: "Kafka sets it for all brokers when it is formatted, for eligible leader replicas",
+    name: "no cluster-wide min.insync.replicas",
+    reason: "Kafka sets it for all brokers at format time, for eligible leader replicas",
     api: /^(CreateTopics|DescribeConfigs)$/,
     path: /\.configs\{min\.insync\.replicas\}(\.configSource|\.synonyms\[[01]\](\.source)?)?$/,
   },
   {
     name: "names that collide within one request",
-    reason: "the second one is refused, as it is in a request of its own",
+    reason: "the second name is rejected, as it would be in a separate request",
     api: /^CreateTopics$/,
     scenario: /^names that collide$/,
     path: /^topics\{\S+-p_q\}/,
   },
   {
-    name: "values as they are read",
-    reason: "a value is told as it is understood: without blanks, in small letters",
+    name: "normalized config values",
+    reason: "values are returned as parsed: trimmed and in lowercase",
     api: /^CreateTopics$/,
     scenario: /^configs$/,
     path: /\.configs\{(retention\.ms|preallocate)\}\.value$/,
@@ -257,30 +257,30 @@ const settings: readonly Exception[] = [
     gofka: /^"(1000|true)"$/,
   },
   {
-    name: "a timeout of nothing",
-    reason: "it is taken for a short one; Kafka answers REQUEST_TIMED_OUT and does nothing",
+    name: "a timeout of zero",
+    reason: "it's treated as a short timeout; Kafka returns REQUEST_TIMED_OUT and does nothing",
     api: /^(CreateTopics|CreatePartitions|DeleteTopics)$/,
     scenario: /^timeouts$/,
     path: /(\.errorCode|\.numPartitions|\.replicationFactor|\.topicId|\.configs\{[\w.]+\}|\.errorMessage)$/,
   },
   {
     name: "too many partitions at once",
-    reason: "the policy's error; Kafka answers UNKNOWN_SERVER_ERROR",
+    reason: "POLICY_VIOLATION; Kafka returns UNKNOWN_SERVER_ERROR",
     api: /^CreatePartitions$/,
-    scenario: /^far too many$/,
+    scenario: /^far too many partitions$/,
     path: /^results\{\S+\}\.(errorCode|errorMessage)$/,
     kafka: /^(-1|null)$/,
     gofka: /^(44|"\(words\)")$/,
   },
   {
-    name: "where a broker is",
-    reason: "Gofka's quorum has no listener, and what was not set is told as not set",
+    name: "a broker's addresses, paths and id",
+    reason: "a single node's quorum has no listener, and unset configs are reported as unset",
     api: /^DescribeConfigs$/,
     scenario: /^this broker$/,
     path: /\.configs\{(controller\.quorum\.bootstrap\.servers|controller\.listener\.names|listener\.security\.protocol\.map|listeners|advertised\.listeners|log\.dir|broker\.id|node\.id|process\.roles)\}\./,
   },
   {
-    name: "defaults of sockets",
+    name: "socket defaults",
     reason: "queued.max.request.bytes is bounded; socket.listen.backlog.size is larger",
     api: /^DescribeConfigs$/,
     scenario: /^this broker$/,
@@ -288,40 +288,40 @@ const settings: readonly Exception[] = [
     gofka: /^"(134217728|511)"$/,
   },
   {
-    name: "configs of loggers, groups and client metrics",
-    reason: "they are not kept yet",
+    name: "logger, group and client metrics configs",
+    reason: "they aren't stored yet",
     api: /^DescribeConfigs$/,
     scenario: /^(loggers|client metrics|groups)$/,
     path: /^results\{.*\}\.(errorCode|errorMessage|configs\{[\w.]+\})$/,
     gofka: /^(42|"\(words\)"|"\(absent\)")$/,
   },
   {
-    name: "configs of client metrics: changes",
-    reason: "they are not kept yet; of a key that they have not Kafka complains first",
+    name: "changing client metrics configs",
+    reason: "they aren't stored yet; Kafka reports an unknown key first",
     api: /^IncrementalAlterConfigs$/,
-    scenario: /^places$/,
+    scenario: /^resources$/,
     path: /^responses\{8 1\}\.errorCode$/,
     gofka: /^42$/,
   },
   {
-    name: "a broker's id with zeros before it",
-    reason: "refused; Kafka takes it and keeps the configs for a broker that there is not",
+    name: "a broker id with leading zeros",
+    reason: "rejected; Kafka accepts it and stores the configs for a nonexistent broker",
     api: /^(Incremental)?AlterConfigs$/,
-    scenario: /^places$/,
+    scenario: /^resources$/,
     path: /^responses\{4 01\}\.(errorCode|errorMessage)$/,
     gofka: /^(42|"\(words\)")$/,
   },
   {
-    name: "a resource twice in AlterConfigs",
-    reason: "INVALID_REQUEST; Kafka gives no answer ever",
+    name: "a duplicate resource in AlterConfigs",
+    reason: "INVALID_REQUEST; Kafka never responds",
     api: /^AlterConfigs$/,
-    scenario: /^a resource twice$/,
+    scenario: /^a duplicate resource$/,
     path: /^$/,
     kafka: /^"\(silence\)"$/,
   },
   {
-    name: "operations that there are not",
-    reason: "INVALID_REQUEST; Kafka fails over them, UNKNOWN_SERVER_ERROR",
+    name: "unknown config operations",
+    reason: "INVALID_REQUEST; Kafka returns UNKNOWN_SERVER_ERROR",
     api: /^IncrementalAlterConfigs$/,
     scenario: /^operations$/,
     path: /^responses\{2 \S+\}\.(errorCode|errorMessage)$/,
@@ -329,8 +329,8 @@ const settings: readonly Exception[] = [
     gofka: /^(42|"\(words\)")$/,
   },
   {
-    name: "a broker config with an impossible value",
-    reason: "log.retention.ms below -1 is refused; Kafka keeps anything",
+    name: "a broker config with an invalid value",
+    reason: "log.retention.ms below -1 is rejected; Kafka stores any value",
     api: /^IncrementalAlterConfigs$/,
     scenario: /^brokers$/,
     path: /^responses\{4 1?\}\.(errorCode|errorMessage)$/,
@@ -343,8 +343,8 @@ export const exceptions: readonly Exception[] = [
   ...notServed,
   ...features,
   {
-    name: "a negative length is null only if it is -1",
-    reason: "no client means -2; Kafka reads any negative length as null",
+    name: "only a length of -1 means null",
+    reason: "no client sends -2 on purpose; Kafka reads any negative length as null",
     api: /^ApiVersions$/,
     scenario: /^headers$/,
     path: /^$/,

@@ -1,31 +1,31 @@
-// What differs on purpose in logins, and in the APIs of those who log in.
+// Intentional differences in the SASL, SCRAM credential and delegation token APIs.
 
 import type { Exception } from "./exceptions.ts";
 
 export const logins: readonly Exception[] = [
   {
-    name: "unknown users by SCRAM",
+    name: "unknown SCRAM users",
     reason:
-      "they are spoken with to the end, as if the password were wrong; Kafka tells them at once",
+      "the exchange runs to the end, as for a wrong password; Kafka rejects them immediately",
     api: /^SaslAuthenticate$/,
-    scenario: /^by SCRAM$/,
+    scenario: /^SCRAM$/,
     path: /^(errorCode|errorMessage|authBytes|)$/,
     kafka: /^(58|"\(words\)"|""|"\(closed\)")$/,
     gofka: /^(0|""|"r=\(nonce\),s=\(salt\),i=4096"|"\(answer\)")$/,
   },
   {
-    name: "an owner of a token without a type",
-    reason: "INVALID_PRINCIPAL_TYPE; Kafka fails over it, UNKNOWN_SERVER_ERROR",
+    name: "a token owner without a principal type",
+    reason: "INVALID_PRINCIPAL_TYPE; Kafka returns UNKNOWN_SERVER_ERROR",
     api: /^CreateDelegationToken$/,
-    scenario: /^for others$/,
+    scenario: /^other owners$/,
     path: /^(errorCode|principalType|principalName|tokenRequesterPrincipalName)$/,
     kafka: /^(-1|"User"|"ANONYMOUS")$/,
   },
   {
-    name: "a SCRAM credential of an empty password",
-    reason: "UNACCEPTABLE_CREDENTIAL; Kafka fails over it, UNKNOWN_SERVER_ERROR",
+    name: "a SCRAM credential with an empty password",
+    reason: "UNACCEPTABLE_CREDENTIAL; Kafka returns UNKNOWN_SERVER_ERROR",
     api: /^AlterUserScramCredentials$/,
-    scenario: /^that cannot be$/,
+    scenario: /^invalid credentials$/,
     path: /\.error(Code|Message)$/,
     kafka: /^(-1|null)$/,
     gofka: /^(93|"\(words\)")$/,

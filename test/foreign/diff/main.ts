@@ -1,10 +1,10 @@
-// Sends real Kafka 4.3.1 and a Gofka node the same requests, every API and version that Gofka serves,
-// good ones and bad ones, and holds the decoded answers against each other, field by field.
+// Sends the same valid and invalid requests to Kafka 4.3.1 and a Gofka node, for every API and
+// version that Gofka supports, and compares the decoded responses field by field.
 //
 //   npm run diff:kafka -- [--api Fetch,Produce] [--world NAME] [--scenario WORDS] [--version N] [--against gofka|kafka]
 //
-// `--against kafka` runs two Kafkas: what differs then is a fault of this runner. The exit code is 0
-// when every difference is one of exceptions.ts.
+// `--against kafka` compares two Kafka brokers, so any difference is a bug in this runner. The exit
+// code is 0 if every difference is listed in exceptions.ts.
 
 import { parseArgs } from "node:util";
 import { startBroker } from "../harness.ts";
@@ -73,7 +73,7 @@ async function attempt(sides: Sides, { suite, scenario, version }: Attempt, numb
   return scenario.steps.map((_, step) => differences(kafka![step]!, other![step]!));
 }
 
-/** Where a step's answer is counted: with its own API, which need not be the scenario's. */
+/** A step is counted under its own API, which may differ from the scenario's. */
 function placeOf({ suite, scenario, version }: Attempt, at: number): Place {
   const step = scenario.steps[at]!;
   const api = step.api ?? suite.api;
@@ -92,7 +92,7 @@ async function hold(sides: Sides, report: Report, one: Attempt): Promise<void> {
   const startedMs = performance.now();
   let found = await attempt(sides, one, 0);
   if (!isAlike(one, found)) {
-    // A broker may not have heard yet of a change that its controller has answered.
+    // Retry once: a broker may not yet have applied a change that its controller acknowledged.
     found = await attempt(sides, one, 1);
     if (isAlike(one, found)) report.slowly++;
   }

@@ -1,5 +1,5 @@
-// What must differ between two brokers gets one name: ids, ports, paths, times of theirs, and the
-// words of errors. Lists whose order says nothing become maps, record batches are taken apart.
+// Normalizes responses so that they can be compared. Ids, ports, paths, broker timestamps and error
+// messages become placeholders. Unordered lists become maps, and record batches are decoded.
 
 import {
   attributesOf,
@@ -25,12 +25,12 @@ export type Facts = {
   readonly dataDirectory: string;
   readonly clusterId: string;
   readonly nameById: ReadonlyMap<string, string>;
-  /** "" or what the names of topics must begin with to be looked at. */
+  /** Only names with this prefix are compared. "" compares all. */
   readonly onlyTopics: string;
-  /** What names begin with that are not to be looked at. */
+  /** Prefixes of names to ignore. */
   readonly repeated: readonly string[];
   readonly nowMs: number;
-  /** Ids of members that the scenario has met, in the order in which it met them. */
+  /** Placeholders for the member ids that the scenario has seen, in order of appearance. */
   readonly members: Map<string, string>;
 };
 
@@ -48,12 +48,12 @@ const known = (fact: (facts: Facts) => string | number, name: string): Rule => {
   return (value, facts) => (value === fact(facts) ? name : value);
 };
 
-/** Those of scenarios are above. */
+/** Producer ids below this come from the broker. Scenarios make up larger ones. */
 const GIVEN_PRODUCER_IDS_END = 7_000;
 const producerId: Rule = (value) =>
   Number(value) > 0 && Number(value) < GIVEN_PRODUCER_IDS_END ? "(producer id)" : value;
 
-/** A client's id, a dash and a random part, or the random part alone. */
+/** The random part of a member id: a UUID after the client id, or the whole id. */
 const random = /[0-9a-f]{8}-[0-9a-f]{4}-[0-9a-f]{4}-[0-9a-f]{4}-[0-9a-f]{12}|^[\w-]{22}$/;
 
 const memberId: Rule = (value, { members }) => {
@@ -65,14 +65,14 @@ const memberId: Rule = (value, { members }) => {
   return text.replace(part, name);
 };
 
-/** Of a quota: its parts are a set. */
+/** A quota entity, whose components are unordered. */
 const entity: Rule = (value) =>
   (value as readonly { entityType: string; entityName: string | null }[])
     .map(({ entityType, entityName }) => `${entityType}=${entityName}`)
     .sort()
     .join(" ");
 
-/** Until when a token is good: brokers are asked one after the other. */
+/** Rounds a token's timestamps to hours, because the brokers get the request at different times. */
 const hours: Rule = (value, { nowMs }) =>
   Number(value) > hour ? `(in ${Math.round((Number(value) - nowMs) / hour)} hours)` : value;
 const isFull = (name: string): Rule => {
@@ -111,7 +111,7 @@ const rules: Readonly<Record<string, Rule>> = {
   throttleTimeMs: isSet("(pause)"),
   topicId: (value, { api, nameById }) => {
     if (value === zeroId) return "(no id)";
-    // A topic that is only looked at gets an id that nobody hears of again.
+    // With validateOnly, the topic gets an id that's never used again.
     if (api === "CreateTopics") return "(id)";
     const name = nameById.get(String(value));
     return name === undefined ? value : `(id of ${name})`;
@@ -140,7 +140,7 @@ const rules: Readonly<Record<string, Rule>> = {
 
 const aclKey = ["principal", "host", "operation", "permissionType"];
 
-/** Lists that are sets: what tells one member from another. */
+/** Unordered lists, with the fields that identify an element. */
 const sets: Readonly<Record<string, Readonly<Record<string, readonly string[]>>>> = {
   Produce: { responses: ["name", "topicId"], partitionResponses: ["index"] },
   ApiVersions: {
@@ -195,7 +195,7 @@ const sets: Readonly<Record<string, Readonly<Record<string, readonly string[]>>>
   DescribeLogDirs: { topics: ["name"], partitions: ["partitionIndex"] },
 };
 
-/** A list that is a set, by what tells its members apart. */
+/** An unordered list, keyed by the fields that identify an element. */
 export class Members {
   readonly byKey: ReadonlyMap<string, unknown>;
   constructor(byKey: ReadonlyMap<string, unknown>) {
@@ -258,7 +258,7 @@ type FetchTopics = readonly {
   partitions: readonly { partitionIndex: number }[];
 }[];
 
-/** Partitions with errors come last in Kafka, and their topic a second time with them. */
+/** Flattens the response, because Kafka lists failed partitions last and repeats their topic. */
 function fetched(topics: FetchTopics, facts: Facts): Members {
   const members = new Map<string, unknown>();
   for (const { topic, topicId, partitions } of topics) {
@@ -272,7 +272,7 @@ function fetched(topics: FetchTopics, facts: Facts): Members {
   return new Members(members);
 }
 
-/** What a reader gets out of the bytes; of a compressed batch the bytes themselves say nothing. */
+/** Decodes the batches, because compressed bytes can differ for the same records. */
 function batchesOf(bytes: Uint8Array, facts: Facts): unknown {
   const batches: unknown[] = [];
   for (let at = 0; at < bytes.length;) {

@@ -1,20 +1,20 @@
-// What differs on purpose in the APIs of client quotas.
+// Intentional differences in the client quota APIs.
 
 import type { Exception } from "./exceptions.ts";
 
 export const quotas: readonly Exception[] = [
   {
-    name: "an entity that is named twice keeps its quotas",
-    reason: "a request that is answered with an error changes nothing; Kafka applies the first",
+    name: "a duplicate entity keeps its quotas",
+    reason: "a request that returns an error changes nothing; Kafka applies the first entry",
     api: /^DescribeClientQuotas$/,
-    scenario: /named twice/,
+    scenario: /duplicate entities and keys/,
     path: /^entries/,
   },
   {
     name: "an entity with two users",
-    reason: "it is refused; Kafka takes the last",
+    reason: "it's rejected; Kafka uses the last user",
     api: /^AlterClientQuotas$/,
-    scenario: /named twice/,
+    scenario: /duplicate entities and keys/,
     path: /^entries\{user=\S+-v\}|^entries\{user=\S+-u user=\S+-v\}/,
   },
 ];

@@ -1,4 +1,4 @@
-// Counts per API and version, and what differed.
+// Reports the differences found, and request counts per API and version.
 
 import { apis } from "../../../protocol/src/kafka/api-keys.ts";
 import type { Difference } from "./compare.ts";
@@ -19,7 +19,7 @@ function plain(value: unknown): unknown {
   return value;
 }
 
-/** In the names of topics. */
+/** The version that's embedded in topic names. */
 const anyVersion = /-v\d+-/g;
 
 export class Report {
@@ -27,7 +27,7 @@ export class Report {
   #found: Found[] = [];
   isGood = true;
   readonly #used = new Map<Exception, number>();
-  /** Scenarios that were only alike when they were given more time. */
+  /** Number of scenarios that matched only on the second attempt. */
   slowly = 0;
 
   add(place: Place, step: number, differences: readonly Difference[]): void {
@@ -61,7 +61,7 @@ export class Report {
     return count;
   }
 
-  /** Differences that recur in version after version are told once. */
+  /** Prints each difference once, even if it occurs in several versions. */
   printDifferences(): void {
     const groups = new Map<string, { first: Found; versions: Set<number> }>();
     for (const found of this.#found) {
@@ -80,34 +80,34 @@ export class Report {
       const request = `${api} v${rangesOf([...versions])}, ${scenario}, request ${step}`;
       if (request !== before) console.log(`\n${request}`);
       before = request;
-      const path = difference.path === "" ? "the answer" : difference.path;
+      const path = difference.path === "" ? "the response" : difference.path;
       console.log(`  ${path}: kafka ${shown(difference.kafka)}, gofka ${shown(difference.gofka)}`);
     }
   }
 
   #printExceptions(isWhole: boolean): void {
-    if (this.#used.size > 0) console.log("\nDifferences on purpose (fields):");
+    if (this.#used.size > 0) console.log("\nIntentional differences (fields):");
     for (const [{ name, reason }, count] of this.#used) {
       console.log(`  ${String(count).padStart(6)}  ${name}: ${reason}`);
     }
     for (const exception of isWhole ? exceptions : []) {
-      if (!this.#used.has(exception)) console.log(`  not met  ${exception.name}`);
+      if (!this.#used.has(exception)) console.log(`  unused   ${exception.name}`);
     }
   }
 
   #printTable(): void {
-    console.log(`\n${"API and version".padEnd(34)}  sent  equal  on purpose  different`);
+    console.log(`\n${"API and version".padEnd(34)}  sent  equal    expected  different`);
     const total: Count = { sent: 0, equal: 0, named: 0, different: 0 };
     for (const [name, count] of [...this.#counts].toSorted(byApi)) {
       console.log(row(name, count));
       for (const key of ["sent", "equal", "named", "different"] as const) total[key] += count[key];
     }
     console.log(row("all", total));
-    if (this.slowly > 0) console.log(`${this.slowly} scenarios were alike at the second attempt`);
+    if (this.slowly > 0) console.log(`${this.slowly} scenarios matched on the second attempt`);
   }
 }
 
-/** By the API's key and the version. */
+/** Orders by API key, then by version. */
 function byApi([a]: readonly [string, Count], [b]: readonly [string, Count]): number {
   const placeOf = (name: string): number => {
     const [api, version] = name.split(" ");
@@ -121,7 +121,7 @@ function row(name: string, { sent, equal, named, different }: Count): string {
   return `${name.padEnd(34)}${cells.join("")}${String(different).padStart(11)}`;
 }
 
-/** 1,2,3,5 as 1-3,5. */
+/** Formats 1,2,3,5 as 1-3,5. */
 function rangesOf(versions: readonly number[]): string {
   const sorted = versions.toSorted((a, b) => a - b);
   const ranges: [number, number][] = [];

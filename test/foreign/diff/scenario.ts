@@ -1,18 +1,18 @@
-// What a scenario is: requests of one API, as data, that are sent in this order to each broker in each
-// version of the API. In a request's body
+// A scenario is a list of requests for one API. They're sent in order to each broker, once per
+// version of the API. Request bodies can contain placeholders:
 //
-//   "~a"          is a topic of this scenario alone, a new one for every version
-//   "#~a"         is that topic's id; a made-up one where there is no such topic
-//   kept("name")  is what an earlier answer said (`keep`)
+//   "~a"          a topic private to this scenario, new for every version
+//   "#~a"         that topic's id, or a made-up id if the topic doesn't exist
+//   kept("name")  a value from an earlier response (see `keep`)
 //
-// Fields that a version lacks are left out of its requests, so one body serves all versions.
+// Fields that a version lacks are dropped from its requests, so one body works for all versions.
 
 import { loggingIn } from "../logged-in.ts";
 
-/** Whole or a part of a request's body. */
+/** A request body, or part of one. */
 export type Body = { readonly [field: string]: unknown };
 
-/** Stands for what an earlier step of the scenario has kept. */
+/** Placeholder for a value that an earlier step kept. */
 export class Kept {
   readonly name: string;
   readonly plus: number;
@@ -26,64 +26,64 @@ export function kept(name: string, plus = 0): Kept {
   return new Kept(name, plus);
 }
 
-/** A value of a body that is made of what earlier answers said; 0 for what none has. */
+/** Computes a body value from kept values. A missing value reads as 0. */
 export type Make = (value: (name: string) => number) => unknown;
 
 export type Step = {
-  /** Else the scenario's. */
+  /** Default: the scenario's API. */
   readonly api?: string;
-  /** Else the version that the scenario is at; for another API, its newest one. */
+  /** Default: the version being run, or the newest version for a different API. */
   readonly version?: number;
   readonly body?: Body;
-  /** Sent as it stands, a frame without its length, instead of a request (hexadecimal). */
+  /** Hex bytes to send verbatim instead of a request. The length prefix is added. */
   readonly raw?: string;
-  /** Follows the body (hexadecimal). */
+  /** Hex bytes to append to the body. */
   readonly tail?: string;
-  /** So many bytes of the body's end are not sent. */
+  /** Number of bytes to drop from the end of the body. */
   readonly cut?: number;
-  /** By name, fields of the answer that later steps use. */
+  /** Response fields to keep for later steps, by placeholder name. */
   readonly keep?: Readonly<Record<string, string>>;
-  /** Steps on different ones do not end each other's. */
+  /** Connection name. Use separate connections for steps that may close or block theirs. */
   readonly connection?: string;
   readonly clientId?: string;
-  /** No answer belongs to it: it is enough that the next request is answered, or that none is. */
+  /** Expects no response. Records whether the next request is answered or the connection closes. */
   readonly isSilent?: boolean;
-  /** More comes of it after its answer, which the next step is to find. */
+  /** The request has effects after its response, so wait before the next step. */
   readonly settles?: true;
-  /** Of the topics or groups that are told, only the scenario's own are looked at; of transactional ids as well. */
+  /** Compares only the scenario's own topics, groups and transactional ids. */
   readonly ownTopicsOnly?: boolean;
-  /** Its answer is not waited for; the step with `hear` and the same connection has it. */
+  /** Doesn't wait for the response. A later `hear` step on the same connection reads it. */
   readonly isDeferred?: boolean;
-  /** Sends nothing: the answer to what was sent before on this connection. */
+  /** Sends nothing, and reads the response to this connection's deferred request. */
   readonly hear?: boolean;
 };
 
 export type TopicSpec = {
   readonly partitions?: number;
   readonly configs?: Readonly<Record<string, string>>;
-  /** Batches for partition 0, produced one by one before the first step. */
+  /** Batches to produce to partition 0, one at a time, before the first step. */
   readonly batches?: readonly Uint8Array[];
 };
 
 export type Scenario = {
   readonly name: string;
-  /** Of the API's versions, only these. */
+  /** Default: all of the API's versions. */
   readonly versions?: readonly [min: number, max: number];
-  /** Made before the first step: "a" is "~a" in bodies. */
+  /** Topics to create before the first step. Bodies refer to "a" as "~a". */
   readonly topics?: Readonly<Record<string, TopicSpec>>;
   readonly steps: readonly Step[];
 };
 
 export type ApiScenarios = {
   readonly api: string;
-  /** Brokers that are set up in a way of their own; the first is the ordinary one. */
+  /** Broker configuration to run with. Default: "ordinary". */
   readonly world?: World;
   readonly scenarios: readonly Scenario[];
 };
 
 export type World = "ordinary" | "groups" | "strict" | "acls" | "logins";
 
-/** What bench/peer/kafka.ts starts Kafka with; and records of any age stay. */
+/** The settings that bench/peer/kafka.ts starts Kafka with, plus unlimited retention. */
 const common = {
   "process.roles": "broker,controller",
   "node.id": "1",
@@ -100,7 +100,7 @@ const common = {
   "log.retention.ms": "-1",
 };
 
-/** On top of what every broker is started with. */
+/** Broker settings for each world. */
 export const worlds: Readonly<Record<World, Readonly<Record<string, string>>>> = {
   ordinary: common,
   groups: { ...common, "group.max.size": "2" },
@@ -119,12 +119,12 @@ export const worlds: Readonly<Record<World, Readonly<Record<string, string>>>> =
   },
 };
 
-/** One step alone. */
+/** A scenario with a single step. */
 export function one(name: string, body: Body, rest: Omit<Scenario, "name" | "steps"> = {}) {
   return { name, ...rest, steps: [{ body }] } satisfies Scenario;
 }
 
-/** The same question about many things, one scenario with a step each. */
+/** A scenario with one step per value. */
 export function each<T>(
   name: string,
   values: readonly T[],
@@ -134,6 +134,6 @@ export function each<T>(
   return { name, ...rest, steps: values.map((value) => ({ body: body(value) })) };
 }
 
-/** A topic id that no topic has. */
+/** A topic id that doesn't exist. */
 export const unknownId = "Z29ma2EtdW5rbm93bi1pZA";
 export const zeroId = "AAAAAAAAAAAAAAAAAAAAAA";

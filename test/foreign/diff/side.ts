@@ -1,4 +1,4 @@
-// One of the two brokers, and what a scenario's steps hear from it.
+// Runs scenarios against one of the two brokers and collects its responses.
 
 import { setTimeout as sleep } from "node:timers/promises";
 import type { Broker } from "../../../bench/broker.ts";
@@ -20,14 +20,14 @@ import { draftOf, topicName } from "./bodies.ts";
 import { normalised } from "./normalise.ts";
 import type { Scenario, Step, TopicSpec } from "./scenario.ts";
 
-/** An answer as far as it may be held against another broker's, or what came instead of one. */
+/** A normalized response, or what happened instead of one. */
 export type Heard = { readonly is: "answer"; readonly answer: unknown } | { readonly is: Silent };
-type Silent = "closed" | "silence" | "nothing" | "not to be decoded";
+type Silent = "closed" | "silence" | "nothing" | "undecodable";
 
 const ANSWER_TIMEOUT_MS = 4_000;
-/** So long a request has that is to arrive before the next one on another connection. */
+/** Pause after a deferred request, so that it arrives before requests on other connections. */
 const DEFERRED_MS = 40;
-/** Kafka tells its brokers of a change after the controller has answered. */
+/** Pause after a change, because Kafka's brokers apply it after the controller has responded. */
 const SETTLE_MS = 120;
 const settling = new Set([
   "CreateTopics",
@@ -35,19 +35,19 @@ const settling = new Set([
   "CreatePartitions",
   "AlterConfigs",
   "IncrementalAlterConfigs",
-  // Partitions hear of it after the producer.
+  // Partitions get their markers after the producer gets its response.
   "EndTxn",
 ]);
 
 export function apiNamed(name: string): Api {
   const api = apis.find((each) => each.name === name);
-  if (api === undefined) throw new Error(`there is no API ${name}`);
+  if (api === undefined) throw new Error(`unknown API ${name}`);
   return api;
 }
 
 export function versionsOf(name: string): readonly [min: number, max: number] {
   const served = handlers.find((each) => each.name === name);
-  if (served === undefined) throw new Error(`${name} is not served`);
+  if (served === undefined) throw new Error(`${name} isn't supported`);
   return served.versions;
 }
 
@@ -57,24 +57,24 @@ export type Run = {
   readonly api: string;
   readonly version: number;
   readonly stem: string;
-  /** The stem of an attempt at which the two sides differed; this one gives them more time. */
+  /** On a retry, the stem of the attempt that differed. Retries wait longer for changes. */
   readonly repeats?: string;
 };
 
 export class Side {
   readonly broker: Broker;
   readonly name: string;
-  /** All connections but those that a scenario calls bare. */
+  /** If true, every connection logs in, except those whose names start with "bare". */
   readonly #logsIn: boolean;
   #clusterId = "";
   #correlationId = 0;
   readonly #members = new Map<string, string>();
-  /** Requests whose answers are still to come, by connection. */
+  /** Requests that are waiting for a response, by connection. */
   readonly #deferred = new Map<string, Asked>();
-  /** Of all topics that it has been asked about. */
+  /** Names of all topics seen so far. */
   readonly #nameById = new Map<string, string>();
   readonly #connections = new Map<string, RawConnection>();
-  /** Stems of attempts that were repeated: what they have left behind is not alike. */
+  /** Stems of attempts that were retried. Their leftovers differ between the brokers. */
   readonly #repeated: string[] = [];
 
   constructor(broker: Broker, name: string, logsIn: boolean) {
@@ -86,16 +86,16 @@ export class Side {
   async begin(): Promise<void> {
     const answer = await this.#must("DescribeCluster", {});
     this.#clusterId = String(answer.clusterId);
-    // Kafka has none to give before it has asked its controller for some.
+    // Kafka can't hand out producer ids until it has fetched a block from its controller.
     for (let attempt = 0; attempt < 500; attempt++) {
       const { errorCode } = await this.#must("InitProducerId", { transactionalId: null });
       if (errorCode === 0) return this.#logsIn ? this.#knowsTokens() : undefined;
       await sleep(20);
     }
-    throw new Error(`${this.name} gives no producer ids`);
+    throw new Error(`${this.name} doesn't allocate producer ids`);
   }
 
-  /** A Kafka that has just started does not know its first delegation tokens for a second or more. */
+  /** Right after start-up, Kafka takes a second or more to list its first delegation tokens. */
   async #knowsTokens(): Promise<void> {
     const { hmac } = await this.#must("CreateDelegationToken", { renewers: [], maxLifetimeMs: -1 });
     const untilListed = async (count: number): Promise<void> => {
@@ -111,7 +111,7 @@ export class Side {
     await untilListed(0);
   }
 
-  /** Until all its coordinators have read what they keep. */
+  /** Waits until the group and transaction coordinators have loaded their state. */
   async coordinates(): Promise<void> {
     for (let attempt = 0; attempt < 500; attempt++) {
       const { coordinators } = await this.#must("FindCoordinator", { coordinatorKeys: ["g"] });
@@ -192,7 +192,7 @@ export class Side {
     if (step.isSilent === true) return { is: await this.#isQuiet(connection), api };
     const bytes = await connection.hear(ANSWER_TIMEOUT_MS);
     if (typeof bytes === "string") {
-      // A broker that says nothing hears nothing more either.
+      // A connection that's stuck on one request won't process the next either.
       connection.end();
       this.#connections.delete(on);
       return { is: bytes, api };
@@ -200,7 +200,7 @@ export class Side {
     try {
       return { is: "answer", answer: decoded(api, version, bytes, step, correlationId), api };
     } catch {
-      return { is: "not to be decoded", api };
+      return { is: "undecodable", api };
     }
   }
 
@@ -210,13 +210,15 @@ export class Side {
     return { api, version, correlationId: ++this.#correlationId };
   }
 
-  /** Whether the next request is answered at once, as if the last one had not been. */
+  /**
+   * Returns "nothing" if the next request is answered first, meaning the last one had no response.
+   */
   async #isQuiet(connection: RawConnection): Promise<Silent> {
     const correlationId = ++this.#correlationId;
     connection.send(frameOf({}, "ApiVersions", 0, correlationId, noNames));
     const bytes = await connection.hear(ANSWER_TIMEOUT_MS);
     if (typeof bytes === "string") return bytes;
-    return new Reader(bytes).int32() === correlationId ? "nothing" : "not to be decoded";
+    return new Reader(bytes).int32() === correlationId ? "nothing" : "undecodable";
   }
 
   async #connection(name: string): Promise<RawConnection> {
@@ -245,7 +247,7 @@ export class Side {
     });
   }
 
-  // ------------------------------------------------------------------ what a scenario needs
+  // ------------------------------------------------------------------ scenario setup
 
   async #make(
     topics: Readonly<Record<string, TopicSpec>>,
@@ -300,7 +302,7 @@ export class Side {
     if (errorCode !== 0) throw new Error(`${this.name}: produce to ${name}: ${errorCode}`);
   }
 
-  /** Topics that a step has made have ids as well. */
+  /** Records the ids of topics that steps have created. */
   async #learn(ids: Map<string, string>, names: Names): Promise<void> {
     const { topics } = await this.#must("Metadata", { topics: null });
     for (const { name, topicId } of topics as { name: string; topicId: string }[]) {
@@ -355,9 +357,9 @@ function decoded(
 ): unknown {
   const reader = new Reader(bytes);
   const { response, key } = apiNamed(name);
-  // A raw request names its API, version and number itself.
+  // A raw request carries its own API key, version and correlation id.
   const told = readResponseHeader(reader, key, version);
-  if (step.raw === undefined && told !== correlationId) throw new Error("another's answer");
+  if (step.raw === undefined && told !== correlationId) throw new Error("wrong correlation id");
   const answer = response.exactly(version).decode(reader);
   checkAllRead(reader);
   return answer;

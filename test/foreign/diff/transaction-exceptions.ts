@@ -1,22 +1,22 @@
-// Differences of what coordinators of transactions answer.
+// Intentional differences in the transaction coordinator's APIs.
 
 import type { Exception } from "./exceptions.ts";
 
 export const transactions: readonly Exception[] = [
   {
     name: "AddPartitionsToTxn without a transaction",
-    reason: "there is nothing to be done, and that is answered; Kafka gives no answer ever",
+    reason: "returns an empty response; Kafka never responds",
     api: /^AddPartitionsToTxn$/,
-    scenario: /^bodies of another length$/,
+    scenario: /^bodies of the wrong length$/,
     path: /^$/,
     versions: [4, 5],
     kafka: /^"\(silence\)"$/,
   },
   {
-    name: "a commit of a transaction that has been aborted",
-    reason: "PRODUCER_FENCED, as Kafka answers from 4.3.2 on; 4.3.1 answers INVALID_TXN_STATE",
+    name: "committing an aborted transaction",
+    reason: "PRODUCER_FENCED, as in Kafka 4.3.2 and later; 4.3.1 returns INVALID_TXN_STATE",
     api: /^EndTxn$/,
-    scenario: /^second protocol: abort$/,
+    scenario: /^transactions v2: abort$/,
     path: /^errorCode$/,
     kafka: /^48$/,
     gofka: /^90$/,

@@ -1,5 +1,6 @@
-// A small file system of its own for one data directory: an ext4 image on a loop device. It can be filled, frozen,
-// made to fail, copied and emptied without touching the machine's disks. Needs root and Linux.
+// A small, dedicated file system for one data directory: an ext4 image on a loop device. It can be
+// filled, frozen, failed, copied and emptied without affecting the machine's disks. Requires root
+// and Linux.
 
 import { execFileSync } from "node:child_process";
 import {
@@ -37,7 +38,7 @@ export class SmallDisk {
     execFileSync("mount", ["-o", "loop", this.image, this.path]);
   }
 
-  /** Waits for processes that still hold files there: call it when the node has ended. */
+  /** Call this after the node has exited: open files keep the file system busy. */
   unmount(): void {
     execFileSync("umount", [this.path]);
   }
@@ -71,7 +72,7 @@ export class SmallDisk {
     }
   }
 
-  /** Takes all room that is left. */
+  /** Uses up all free space. */
   fill(): void {
     const file = openSync(join(this.path, BALLAST), "w");
     const block = new Uint8Array(BLOCK_BYTES);
@@ -101,12 +102,12 @@ export class SmallDisk {
     }
   }
 
-  /** The kernel stops trusting the device, as after an error of its own: every write fails. */
+  /** Aborts the file system, as the kernel does after a device error. Every write then fails. */
   fail(): void {
     execFileSync("mount", ["-o", "remount,abort", this.path]);
   }
 
-  /** Brings a failed file system back. The node that used it has ended. */
+  /** Restores a failed file system. The node that used it must have exited. */
   repair(): void {
     this.unmount();
     execFileSync("e2fsck", ["-p", this.image], { stdio: "ignore" });

@@ -1,4 +1,4 @@
-"""Writes 0, 1, 2, ... to one partition with the Python client; what it tells: writers.ts.
+"""Writes 0, 1, 2, ... to one partition with the Python client. writers.ts parses its output.
 
     python python_writer.py BOOTSTRAP TOPIC PARTITION
 """

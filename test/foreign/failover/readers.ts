@@ -1,5 +1,5 @@
-// Members of groups with other people's clients: each reads a whole topic as the only member of its group,
-// commits as it does by default, and must miss nothing while nodes fail.
+// Consumers that use third-party clients. Each reads a whole topic as the only member of its group,
+// auto-commits, and must not miss a record while nodes fail.
 
 import { spawn } from "node:child_process";
 import { createInterface } from "node:readline";
@@ -7,13 +7,13 @@ import { Kafka, logLevel } from "kafkajs";
 
 export type Reader = {
   readonly name: string;
-  /** Per partition: how many records it has read without a gap. */
+  /** Number of records read without a gap, per partition. */
   readonly places: readonly number[];
   readonly wrong: readonly string[];
   end(): Promise<void>;
 };
 
-/** Offsets may come again after a rebalance, but none may be left out. */
+/** Offsets may repeat after a rebalance, but must never be skipped. */
 class Places {
   readonly next: number[];
   readonly wrong: string[] = [];

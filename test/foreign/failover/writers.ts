@@ -1,5 +1,5 @@
-// Writers of numbers with other people's clients and our Python client, each as its users get it: idempotent,
-// `acks=all`, and little else that is not the default.
+// Producers that write consecutive numbers with third-party clients and the Python client. They're
+// idempotent, use `acks=all`, and otherwise keep nearly all defaults.
 
 import type { ChildProcess } from "node:child_process";
 import { spawn } from "node:child_process";
@@ -18,22 +18,22 @@ const EVERY_MS = 1_000 / RECORDS_PER_SECOND;
 type Program = {
   readonly name: string;
   readonly child: ChildProcess;
-  /** Where it tells what was settled. */
+  /** The stream on which the program reports deliveries. */
   readonly told: Readable;
   readonly isAcknowledgement: (line: string) => boolean;
   readonly isRefusal: (line: string) => boolean;
-  /** Writes to its input until it is told to end. */
+  /** Writes to the program's stdin until `isOver` returns true. */
   readonly feed?: (isOver: () => boolean) => Promise<void>;
 };
 
-/** That a node is paused these two find out by a request without an answer, which takes up to a minute. */
+/** kcat and kafkajs detect a paused node by a request timeout, which defaults to up to a minute. */
 const PATIENCE_MS = 5_000;
 const impatience = ["-X", `socket.timeout.ms=${PATIENCE_MS}`];
 const connected = ["-X", "enable.sparse.connections=false"];
-/** It waits for each batch before it sends the next. */
+/** Records per kafkajs batch. It waits for each batch before sending the next. */
 const KAFKAJS_BATCH = 20;
 
-/** A program that writes until its input ends. */
+/** Wraps a program that produces until its stdin is closed. */
 function programWriter({ name, child, told, feed, ...line }: Program): Writer {
   const heard = new Acknowledgements();
   let isOver = false;
@@ -44,10 +44,10 @@ function programWriter({ name, child, told, feed, ...line }: Program): Writer {
     if (line.isAcknowledgement(text)) heard.hear();
     if (line.isRefusal(text)) heard.refuse(text);
   });
-  // Its end is told by "close".
+  // The "close" handler reports an early exit.
   child.stdin!.on("error", () => undefined);
   child.on("close", (code) => {
-    if (code !== 0 || !isOver) heard.refuse(`ended with ${code}: ${lastLine}`);
+    if (code !== 0 || !isOver) heard.refuse(`exited with ${code}: ${lastLine}`);
     ended.resolve();
   });
   process.on("exit", () => child.kill("SIGKILL"));
@@ -87,8 +87,8 @@ export function franzGoWriter(bootstrap: string, topic: string, partition: numbe
 }
 
 /**
- * It reads its input in blocks, so it has pauses of its own. It ends when it has no connection to any node,
- * and makes none that it does not need; so it is told to keep one to each.
+ * kcat reads stdin in blocks, so it adds pauses of its own. It exits when it has no connection
+ * left, and by default only connects on demand, so it's configured to stay connected to every node.
  */
 export function kcatWriter(bootstrap: string, topic: string, partition: number): Writer {
   const to = ["-b", bootstrap, "-P", "-t", topic, "-p", String(partition)];
@@ -115,10 +115,10 @@ export function kafkajsWriter(bootstrap: string, topic: string, partition: numbe
     brokers: bootstrap.split(","),
     logLevel: logLevel.NOTHING,
     requestTimeout: PATIENCE_MS,
-    // By default it gives up after five.
+    // The default is five retries.
     retry: { retries: 100, maxRetryTime: 1_000 },
   });
-  // One request at a time: it numbers records only when they are sent.
+  // One request at a time, because kafkajs assigns sequence numbers only when it sends.
   const producer = kafka.producer({ idempotent: true, maxInFlightRequests: 1 });
   let isOver = false;
   const write = async (): Promise<void> => {

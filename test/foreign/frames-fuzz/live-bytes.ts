@@ -1,6 +1,6 @@
-// Loaded into every thread of the node that is flooded (`--import`): at a signal to the process each thread
-// collects its garbage and writes down what is left. Resident memory would tell of V8's leisure: it lets a
-// heap grow to several times of what lives in it before it looks.
+// Preloaded into every thread of the fuzzed node with `--import`. On SIGUSR2, each thread collects
+// garbage and writes its live bytes to a file. Resident memory would be misleading, because V8 lets
+// a heap grow to several times its live size before collecting.
 
 import { renameSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
@@ -13,7 +13,7 @@ setFlagsFromString("--expose-gc");
 const collect = runInNewContext("gc") as () => void;
 
 function tell(): void {
-  // What the first collection finds weak is gone after the second.
+  // Weakly held objects are only freed by the second collection.
   collect();
   collect();
   const { used_heap_size: heap, external_memory: external } = getHeapStatistics();
@@ -24,7 +24,7 @@ function tell(): void {
 
 const channel = new BroadcastChannel("live-bytes");
 channel.onmessage = tell;
-// Node's types do not know that it can be let go.
+// Node's type declarations lack `unref`.
 (channel as unknown as { unref(): void }).unref();
 if (isMainThread) {
   process.on("SIGUSR2", () => {

@@ -1,4 +1,5 @@
-// One kafkajs consumer that commits each record before it reads the next. What it tells: readers.ts.
+// A kafkajs consumer that commits each record before reading the next. readers.ts defines its
+// output.
 //
 //   node test/foreign/groups/kafkajs-reader.ts BOOTSTRAP TOPIC GROUP
 

@@ -1,11 +1,12 @@
-// One node-rdkafka consumer that commits each record before it reads the next. What it tells: readers.ts.
+// A node-rdkafka consumer that commits each record before reading the next. readers.ts defines its
+// output.
 //
 //   node test/foreign/groups/rdkafka-reader.ts BOOTSTRAP TOPIC GROUP classic|consumer
 
 import { rdkafkaLibrary } from "../rdkafka-library.ts";
 import type { Told } from "./readers.ts";
 
-/** As much of node-rdkafka as is used here. */
+/** The parts of node-rdkafka's API that are used here. */
 type Received = { readonly topic: string; readonly partition: number; readonly offset: number };
 type Consumer = {
   connect(): void;
@@ -42,8 +43,10 @@ const consumer = new KafkaConsumer(
 let isLeaving = false;
 let held = "";
 
-/** Received and not committed yet; `isTold` when it has been read, and its commit was refused. */
-let todo: { readonly message: Received; isTold: boolean }[] = [];
+/**
+ * Received but not yet committed. `isReported` avoids reporting a read again after a failed commit.
+ */
+let todo: { readonly message: Received; isReported: boolean }[] = [];
 
 function tellAssignment(): ReadonlySet<number> {
   const partitions = consumer.assignments().map(({ partition }) => partition);
@@ -58,7 +61,7 @@ function readOn(): void {
   consumer.consume(10, (failure, received) => {
     if (failure) console.error(failure);
     const mine = tellAssignment();
-    todo.push(...(received ?? []).map((message) => ({ message, isTold: false })));
+    todo.push(...(received ?? []).map((message) => ({ message, isReported: false })));
     todo = todo.filter(({ message }) => mine.has(message.partition));
     while (todo.length > 0 && finish(todo[0]!)) todo.shift();
     setImmediate(readOn);
@@ -67,12 +70,12 @@ function readOn(): void {
 
 function finish(work: (typeof todo)[number]): boolean {
   const { partition, offset } = work.message;
-  if (!work.isTold) tell({ at: "read", partition, from: offset, to: offset });
-  work.isTold = true;
+  if (!work.isReported) tell({ at: "read", partition, from: offset, to: offset });
+  work.isReported = true;
   try {
     consumer.commitMessageSync(work.message);
   } catch (error) {
-    // The group shares anew. If the partition is still ours afterwards, it goes on from here.
+    // The group is rebalancing. If we keep the partition, the commit is retried.
     console.error(error);
     return false;
   }

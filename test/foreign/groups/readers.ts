@@ -1,5 +1,5 @@
-// Members of a group as processes of their own, so that they can be killed: each reads one topic, commits
-// what it has read before it reads on, and tells of it in lines of JSON.
+// Group members that run as separate processes so that they can be killed. Each reads one topic,
+// commits before reading more, and reports its progress as JSON lines.
 
 import type { ChildProcess } from "node:child_process";
 import { spawn } from "node:child_process";
@@ -7,7 +7,9 @@ import { join } from "node:path";
 import { createInterface } from "node:readline";
 import { classPath } from "../../../bench/peer/kafka.ts";
 
-/** What a reader has said. `to` is the last offset read; `offset` is the next to be read. */
+/**
+ * One line of a reader's output. `to` is the last offset read, and `offset` is the next to read.
+ */
 export type Told =
   | { readonly at: "assigned"; readonly partitions: readonly number[] }
   | { readonly at: "read"; readonly partition: number; readonly from: number; readonly to: number }
@@ -16,7 +18,7 @@ export type Told =
 type Command = {
   readonly words: readonly string[];
   readonly tell: (line: string) => Told[];
-  /** A commit that was refused, as in a rebalance, is not made good before there is more to read. */
+  /** True if the client doesn't retry a rejected commit until it has read more records. */
   readonly forgetsCommits?: boolean;
 };
 
@@ -42,7 +44,7 @@ type Reported = {
   readonly offsets?: readonly { readonly partition: number; readonly offset: number }[];
 };
 
-/** Apache's VerifiableConsumer: it commits what a poll has brought before it polls again. */
+/** Apache's VerifiableConsumer, which commits each poll's records before polling again. */
 function verifiable({ bootstrap, topic, group }: Where, protocol: string): Command {
   const jvm = ["-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-Xmx256m", "-cp", classPath()];
   const main = "org.apache.kafka.tools.VerifiableConsumer";
@@ -112,7 +114,7 @@ export class Reader {
     this.partitions = [];
   }
 
-  /** It leaves its group in good order. */
+  /** Shuts the reader down so that it leaves its group cleanly. */
   async stop(): Promise<void> {
     this.child.kill("SIGTERM");
     await this.ended;

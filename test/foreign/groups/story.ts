@@ -1,7 +1,7 @@
-// A group's story, whoever its members are: two share six partitions, a third joins, one is killed, one
-// leaves. Every record must be read, none of them again once its commit was acknowledged, and what is
-// committed at the end must be the ends of the logs. A reader whose commit was refused in a rebalance and
-// that makes it good only when it has read more gets one more record, as it would in life.
+// A consumer group scenario for any client: two members share six partitions, a third joins, one is
+// killed and one leaves. Every record must be read, and never again once its commit was
+// acknowledged. The final commits must equal the log end offsets. A client that only retries a
+// rejected commit after reading more is sent an extra record.
 
 import { strict as assert } from "node:assert";
 import { setTimeout as sleep } from "node:timers/promises";
@@ -10,13 +10,13 @@ import type { ReaderKind, Told } from "./readers.ts";
 import { Reader } from "./readers.ts";
 
 const PARTITIONS = 6;
-/** Under load its requests are repeated, and a record must not be there twice. */
+/** Requests are retried under load, and a retry must not duplicate a record. */
 const idempotent = { idempotent: true, maxInFlightRequests: 1 };
 const DEADLINE_MS = 60_000;
-/** Far longer than a commit takes that has not been refused. */
+/** Far longer than a successful commit takes. */
 const COMMIT_WITHIN_MS = 3_000;
 
-/** What has been read and committed, partition by partition, and what should not have been. */
+/** Tracks reads and commits per partition, and collects violations. */
 class Ledger {
   readonly ends: number[] = Array.from({ length: PARTITIONS }, () => 0);
   readonly committed: number[] = Array.from({ length: PARTITIONS }, () => 0);
@@ -63,7 +63,7 @@ class Ledger {
         settle();
       };
       const timer = setTimeout(() => {
-        finish(() => reject(new Error(`not within a minute: ${what}\n${shown()}`)));
+        finish(() => reject(new Error(`timed out after a minute waiting for: ${what}\n${shown()}`)));
       }, DEADLINE_MS);
       const look = (): void => {
         if (holds()) finish(resolve);
@@ -95,7 +95,7 @@ async function untilCommitted(
   }
 }
 
-/** `kinds`: of the two that begin and of the third; one stands for all. */
+/** `kinds` gives each member's client, in starting order. The last entry covers the rest. */
 export async function groupStory(
   kinds: readonly ReaderKind[],
   bootstrap: string,
@@ -128,7 +128,7 @@ export async function groupStory(
     readers.map((each) => `${each.partitions.join()}; ${each.errors.slice(-600)}`).join("\n");
   const share = (each: number, among: readonly Reader[]): Promise<void> =>
     ledger.until(
-      `${each} partitions for each of ${among.length}`,
+      `${each} partitions for each of ${among.length} members`,
       () => {
         const held = among.flatMap(({ partitions }) => partitions);
         return (
@@ -138,7 +138,7 @@ export async function groupStory(
       },
       shown,
     );
-  // One that was killed may not have told of its last commit, so the broker is asked.
+  // Ask the broker, because a killed reader may not have reported its last commit.
   const committed = async (): Promise<number[]> => {
     const [fetched] = await admin.fetchOffsets({ groupId: where.group, topics: [topic] });
     const byPartition = fetched!.partitions.toSorted((a, b) => a.partition - b.partition);
@@ -151,7 +151,7 @@ export async function groupStory(
     await writeTo(behind);
   };
   const readThrough = async (): Promise<void> => {
-    await ledger.until("all is read", () => ledger.isRead, shown);
+    await ledger.until("all records to be read", () => ledger.isRead, shown);
     await untilCommitted(ledger, committed, remind, shown);
   };
   try {
@@ -165,7 +165,7 @@ export async function groupStory(
     await readThrough();
     const readBefore = ledger.reads;
     await write(3_000);
-    await ledger.until("reading goes on", () => ledger.reads > readBefore + 300, shown);
+    await ledger.until("reading to continue", () => ledger.reads > readBefore + 300, shown);
     await first.kill();
     const killedMs = performance.now();
     await share(3, [second, third]);
@@ -178,8 +178,8 @@ export async function groupStory(
     await second.stop();
     assert.deepEqual(ledger.wrong, []);
     const { again, reads } = ledger;
-    const told = `${reads} reads, ${again} again and not committed before`;
-    return `${told}; ${seconds} s after the kill; ${reminders} refused commits made good`;
+    const told = `${reads} reads, ${again} of them repeats of uncommitted records`;
+    return `${told}; recovered ${seconds} s after the kill; ${reminders} rejected commits retried`;
   } finally {
     await Promise.all(readers.map((reader) => reader.kill()));
     await producer.disconnect();

@@ -1,6 +1,7 @@
-// Transactions of Java's clients: commit, abort, a fenced producer, offsets of a group. Run as a source file:
+// Tests the Java client's transactions: commit, abort, fencing and group offsets. Run it as a
+// source file:
 //   java -cp 'bench/peer/lib/*' test/foreign/java/Transactions.java HOST:PORT NAME
-// Prints a line for each step that went as it should, and ends with an exception where one did not.
+// Prints a line for each step that passes, and throws at the first failure.
 
 import java.time.Duration;
 import java.util.ArrayList;
@@ -80,7 +81,7 @@ public class Transactions {
       try {
         older.send(new ProducerRecord<>(topic, "zombie")).get();
         older.commitTransaction();
-        must(false, "a fenced producer has committed");
+        must(false, "a fenced producer was able to commit");
       } catch (ProducerFencedException | InvalidProducerEpochException fenced) {
         System.out.println("fenced");
       } catch (ExecutionException failed) {

@@ -7,7 +7,9 @@ import org.apache.kafka.streams.StreamsConfig;
 import org.apache.kafka.streams.kstream.Grouped;
 import org.apache.kafka.streams.kstream.Produced;
 
-/** Counts words of the topic "lines" into "counts", exactly once; every single count is written. */
+/**
+ * Counts the words in topic "lines" into "counts", exactly once. Writes every intermediate count.
+ */
 public class WordCount {
   public static void main(String[] arguments) {
     Properties settings = new Properties();
@@ -35,7 +37,7 @@ public class WordCount {
         .to("counts", Produced.with(Serdes.String(), Serdes.String()));
     KafkaStreams streams = new KafkaStreams(builder.build(), settings);
     streams.setStateListener((now, before) -> System.out.println(now));
-    // A stream thread that failed is replaced, as an application does that is to go on.
+    // Replace failed stream threads, as a production application would.
     streams.setUncaughtExceptionHandler(
         failure -> {
           System.err.println(failure);

@@ -1,4 +1,4 @@
-// A hundred records through franz-go, sent and read back.
+// Sends 100 records with franz-go and reads them back.
 
 import assert from "node:assert/strict";
 import type { Verified } from "../../../bench/load.ts";
@@ -8,7 +8,7 @@ import type { Login } from "./login.ts";
 
 const RECORDS = 100;
 
-/** It reads all that its topic has, and so wants one of its own. */
+/** Uses a fresh topic, because the verifier reads the whole topic. */
 export async function franzGo({ bootstrap, ...login }: Login): Promise<void> {
   const options = { ...login, topic: freshName("franz-go"), records: RECORDS };
   await load("create", bootstrap, options);

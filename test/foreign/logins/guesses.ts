@@ -1,5 +1,5 @@
-// Clients that guess passwords, in a process of their own: what it takes is neither the node's nor that of whoever
-// watches how others fare.
+// Sends wrong passwords from a separate process, so that its CPU time counts against neither the
+// node nor the client that measures latency.
 //
 //   node test/foreign/logins/guesses.ts PORT SECONDS GUESSES_PER_SECOND
 
@@ -16,7 +16,7 @@ import { RawConnection } from "../raw-connection.ts";
 
 export type Guessed = {
   readonly refused: number;
-  /** Not told that they are wrong. */
+  /** Attempts that ended without SASL_AUTHENTICATION_FAILED. */
   readonly failed: number;
   readonly seconds: number;
   readonly cpuSeconds: number;
@@ -27,7 +27,7 @@ const handshake = { request: SaslHandshakeRequest, response: SaslHandshakeRespon
 const authenticate = { request: SaslAuthenticateRequest, response: SaslAuthenticateResponse };
 const [port, seconds, perSecond] = process.argv.slice(2).map(Number) as [number, number, number];
 
-/** Whether it was told that it is wrong. */
+/** Returns true if the node responds with SASL_AUTHENTICATION_FAILED. */
 async function guess(number: number): Promise<boolean> {
   const connection = await RawConnection.open(`127.0.0.1:${port}`);
   try {

@@ -1,4 +1,4 @@
-// One record through a client written in JavaScript, sent and read back.
+// Sends one record with a JavaScript client and reads it back.
 
 import { randomUUID } from "node:crypto";
 import { readFileSync } from "node:fs";
@@ -18,7 +18,7 @@ function tlsOf({ authority, certificate }: Login) {
   return own === undefined ? { ca } : { ca, cert: own, key: own };
 }
 
-/** In kafkajs's terms, which are ours as well. */
+/** Options for kafkajs. Gofka's client accepts the same ones. */
 function optionsOf(login: Login) {
   const { bootstrap, mechanism, user: username, password, token: value } = login;
   const name = mechanism?.toLowerCase();
@@ -35,7 +35,7 @@ function optionsOf(login: Login) {
   };
 }
 
-/** `read` calls `seen` with each record's value until its work is ended. */
+/** `read` starts a consumer that calls `seen` with each record's value. */
 async function roundTrip(
   send: (value: string) => Promise<unknown>,
   read: (seen: (value: string) => void) => Promise<unknown>,
@@ -52,7 +52,7 @@ async function roundTrip(
   }
 }
 
-/** kafkajs or ours: they are used alike. */
+/** Works with kafkajs and with Gofka's client, which has the same API. */
 export async function withKafka(kafka: Kafka | Kafkajs, topic: string): Promise<void> {
   const producer = kafka.producer();
   const consumer = kafka.consumer({ groupId: randomUUID() });

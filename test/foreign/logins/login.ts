@@ -1,17 +1,17 @@
-// What a client is told: whom to reach, and how to get in.
+// A client's connection settings and credentials.
 
 export type Login = {
   readonly bootstrap: string;
   readonly topic: string;
-  /** TLS is spoken: a PEM file of who signs the broker's certificate. */
+  /** PEM file of the CA that signed the broker's certificate. Turns on TLS. */
   readonly authority?: string;
-  /** A PEM file of the client's own certificate and its key. */
+  /** PEM file with the client's certificate and key. */
   readonly certificate?: string;
   readonly mechanism?: string;
   readonly user: string;
   readonly password: string;
   /** A JWT, for OAUTHBEARER. */
   readonly token: string;
-  /** User and password are those of a delegation token. */
+  /** True if `user` and `password` are a delegation token's id and HMAC. */
   readonly delegationToken?: boolean;
 };

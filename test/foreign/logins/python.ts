@@ -1,4 +1,4 @@
-// One record through a client written in Python, sent and read back.
+// Sends one record with a Python client and reads it back.
 
 import { join } from "node:path";
 import { findPython } from "../../../tools/python.ts";
@@ -10,11 +10,11 @@ const python = findPython();
 const script = join(import.meta.dirname, "roundtrip.py");
 let installed: Promise<string> | undefined;
 
-/** Ours and others; none where there is no Python of at least 3.9. */
+/** The Python clients to test. Empty if Python 3.9 or later isn't installed. */
 export const inPython: readonly ("gofka" | PythonClient)[] =
   python === undefined ? [] : ["gofka", ...pythonClients];
 
-/** `settings`: in kafka-python's terms. */
+/** `settings` uses kafka-python's names. */
 export async function pythonRoundTrip(
   client: "gofka" | PythonClient,
   topic: string,

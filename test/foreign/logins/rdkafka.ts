@@ -1,4 +1,4 @@
-// One record through node-rdkafka, with settings of librdkafka.
+// Sends one record with node-rdkafka, given librdkafka settings.
 
 import { rdkafkaLibrary } from "../rdkafka-library.ts";
 

@@ -1,8 +1,8 @@
-"""Sends one record and reads it back with one of Python's clients.
+"""Sends one record with a Python client and reads it back.
 
     python roundtrip.py CLIENT TOPIC SETTINGS
 
-SETTINGS are JSON, in the terms of kafka-python; what another client calls otherwise is renamed here.
+SETTINGS is JSON with kafka-python's names, which are translated for the other clients.
 """
 
 import asyncio
@@ -59,7 +59,7 @@ def with_blocking(kafka, topic, settings, producer_class, consumer_class):
         for records in consumer.poll(timeout_ms=500).values():
             consumer.close()
             return records[0].value
-    raise RuntimeError("no record came")
+    raise RuntimeError("no record arrived")
 
 
 def with_kafka_python(topic, settings):

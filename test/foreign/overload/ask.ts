@@ -1,5 +1,5 @@
-// The process that `probe` starts: asks `rounds` times, each question after the last answer, and prints the
-// times in ms.
+// The process that `probe` starts. Sends `rounds` rounds of requests, one at a time, and prints the
+// latencies in ms.
 //
 //   node test/foreign/overload/ask.ts <bootstrap> <topic> <rounds>
 
@@ -24,7 +24,7 @@ const apis = {
   fetch: { request: FetchRequest, response: FetchResponse },
 };
 const GROUP = "nobody";
-/** The first answers are the compiler's. */
+/** Unmeasured rounds that warm up the JIT. */
 const WARM_ROUNDS = 100;
 
 async function ask(bootstrap: string, topic: string, rounds: number) {
@@ -45,7 +45,7 @@ async function ask(bootstrap: string, topic: string, rounds: number) {
     await timed("fetch", async () => {
       const { responses } = await connection.ask(apis.fetch, FETCH_VERSION, fetchOf(topic));
       const read = responses[0]?.partitions[0]?.records?.byteLength ?? 0;
-      if (read === 0) throw new Error("a fetch of what is there found nothing");
+      if (read === 0) throw new Error("the fetch returned no records");
     });
   }
   connection.end();
@@ -53,7 +53,7 @@ async function ask(bootstrap: string, topic: string, rounds: number) {
 }
 
 const [bootstrap, topic, rounds] = process.argv.slice(2);
-// The first who asks for a coordinator makes the node create its topic of offsets.
+// The first FindCoordinator request makes the node create its offsets topic.
 await committed(bootstrap!, GROUP, topic!, 0);
 await ask(bootstrap!, topic!, WARM_ROUNDS);
 console.log(JSON.stringify(await ask(bootstrap!, topic!, Number(rounds))));

@@ -1,12 +1,12 @@
-// How others fare meanwhile: a client that asks small questions, one after the other, and notes how long
-// each answer takes. It is a process of its own: beside 10,000 connections of the same process it would
-// measure that one's garbage collector.
+// Measures the latency that other clients see during an overload, with small sequential requests.
+// The probe runs in its own process: next to 10,000 connections, it would measure this process's
+// garbage collector.
 
 import { execFile } from "node:child_process";
 import { join } from "node:path";
 import { promisify } from "node:util";
 
-/** One partition, from `fetchOffset` on. */
+/** Builds a Fetch request for partition 0. */
 export function fetchOf(
   topic: string,
   options: { fetchOffset?: number; maxWaitMs?: number; minBytes?: number; maxBytes?: number } = {},
@@ -21,7 +21,7 @@ export const FETCH_VERSION = 11;
 export type Question = "metadata" | "heartbeat" | "fetch";
 export type Times = Readonly<Record<Question, number>>;
 
-/** p99 in ms of `rounds` answers to each question; `topic` has records at its beginning. */
+/** Returns each request type's p99 latency in ms. `topic` must have records at offset 0. */
 export async function probe(bootstrap: string, topic: string, rounds = 500): Promise<Times> {
   const words = [join(import.meta.dirname, "ask.ts"), bootstrap, topic, String(rounds)];
   const { stdout } = await promisify(execFile)(process.execPath, words);
@@ -35,11 +35,13 @@ export async function probe(bootstrap: string, topic: string, rounds = 500): Pro
   };
 }
 
-/** Below this nobody notices, and another process of the machine is as likely a cause. */
+/**
+ * Latencies below this always pass: another process on the machine could just as well cause them.
+ */
 const UNNOTICED_MS = 5;
 const TIMES_MAX = 3;
 
-/** Throws when a p99 is more than three times what it was. */
+/** Throws if a p99 is more than three times its baseline. */
 export function holdAgainst(quiet: Times, meanwhile: Times): string {
   const said: string[] = [];
   const slow: string[] = [];
@@ -49,6 +51,6 @@ export function holdAgainst(quiet: Times, meanwhile: Times): string {
     said.push(what);
     if (now > Math.max(TIMES_MAX * before, UNNOTICED_MS)) slow.push(what);
   }
-  if (slow.length > 0) throw new Error(`more than ${TIMES_MAX} times: ${slow.join(", ")}`);
+  if (slow.length > 0) throw new Error(`more than ${TIMES_MAX} times the baseline: ${slow.join(", ")}`);
   return said.join(", ");
 }

@@ -1,6 +1,8 @@
-/* Loaded before libc: while the file named by STALL_WHILE exists, every sync of a file waits and, with
- * STALL_WRITES, every write to one too; with STALL_BELOW only of files and directories below that path. So does a
- * disk whose cache is full, and a kernel with too many dirty pages. */
+/*
+ * An LD_PRELOAD library that stalls file I/O, like a disk with a full cache or a kernel with too
+ * many dirty pages. While the file named by STALL_WHILE exists, every sync blocks. STALL_WRITES
+ * also blocks writes. STALL_BELOW limits the effect to paths under that directory.
+ */
 #define _GNU_SOURCE
 #include <dlfcn.h>
 #include <stdio.h>

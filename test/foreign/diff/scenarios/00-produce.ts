@@ -1,4 +1,4 @@
-// Produce: what is accepted, what is refused and with which code, what a duplicate is answered.
+// Produce: accepted batches, error codes for rejected ones, and duplicates.
 
 import type { ApiScenarios } from "../scenario.ts";
 import { addressed } from "./00-produce/addressed.ts";

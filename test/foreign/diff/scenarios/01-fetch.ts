@@ -36,7 +36,7 @@ const reading: readonly Scenario[] = [
     topics: filled,
   }),
   each(
-    "bytes of a partition",
+    "partitionMaxBytes",
     [0, 1, 60, 100, 250, -1, 2_147_483_647],
     (partitionMaxBytes) => from(0, { partitionMaxBytes }),
     {
@@ -44,7 +44,7 @@ const reading: readonly Scenario[] = [
     },
   ),
   each(
-    "bytes of the whole",
+    "maxBytes",
     [0, 1, 60, 100, 250, -1, 2_147_483_647],
     (maxBytes) => from(0, {}, { maxBytes }),
     {
@@ -52,17 +52,17 @@ const reading: readonly Scenario[] = [
     },
   ),
   {
-    name: "bytes over two partitions",
+    name: "maxBytes across two partitions",
     topics: { a: { batches: [batch(), batch()] }, b: { batches: [batch(), batch()] } },
     steps: [0, 1, 100, 150, 300].map((maxBytes) => ({
       body: { ...now, maxBytes, topics: [topic("b", [partition(0)]), topic("a", [partition(0)])] },
     })),
   },
-  each("least bytes", [-1, 0, 1, 10_000], (minBytes) => from(0, {}, { minBytes, maxWaitMs: 50 }), {
+  each("minBytes", [-1, 0, 1, 10_000], (minBytes) => from(0, {}, { minBytes, maxWaitMs: 50 }), {
     topics: filled,
   }),
   each(
-    "waiting at the end",
+    "waiting at the end of the log",
     [-1, 0, 1, 30],
     (maxWaitMs) => from(9, {}, { minBytes: 1, maxWaitMs }),
     {
@@ -73,7 +73,7 @@ const reading: readonly Scenario[] = [
 
 const addressed: readonly Scenario[] = [
   {
-    name: "topics and partitions that are not there",
+    name: "unknown topics and partitions",
     topics: filled,
     steps: [
       { body: { ...now, topics: [topic("none", [partition(0)])] } },
@@ -95,7 +95,7 @@ const addressed: readonly Scenario[] = [
     ],
   },
   each(
-    "ids that are no topic's",
+    "unknown topic ids",
     [unknownId, zeroId],
     (topicId) => ({
       ...now,
@@ -104,7 +104,7 @@ const addressed: readonly Scenario[] = [
     { versions: [13, 18] },
   ),
   each(
-    "names that no topic has",
+    "invalid topic names",
     ["", ".", "a b", "x".repeat(250)],
     (name) => ({
       ...now,
@@ -147,7 +147,7 @@ const epochs: readonly Scenario[] = [
     topics: filled,
   }),
   each(
-    "replicas by their state",
+    "replica states",
     [{ replicaId: 2, replicaEpoch: -1 }, { replicaId: 1, replicaEpoch: 1 }, { replicaId: -2 }],
     (replicaState) => from(0, {}, { replicaState }),
     { versions: [15, 18], topics: filled },
@@ -207,13 +207,13 @@ const sessions: readonly Scenario[] = [
     ],
   },
   {
-    name: "epochs of a session",
+    name: "session epochs",
     versions: [7, 18],
     topics: both,
     steps: [open, go(2), go(1), go(1), go(3), go(2), go(-2), go(2_147_483_647), go(3)],
   },
   {
-    name: "a session begun anew",
+    name: "a restarted session",
     versions: [7, 18],
     topics: both,
     steps: [
@@ -228,7 +228,7 @@ const sessions: readonly Scenario[] = [
     ],
   },
   {
-    name: "sessions that nobody has opened",
+    name: "unknown sessions",
     versions: [7, 18],
     topics: both,
     steps: [
@@ -262,7 +262,7 @@ const sessions: readonly Scenario[] = [
     ],
   },
   {
-    name: "a session with partitions that are not there",
+    name: "a session with unknown partitions",
     versions: [7, 18],
     topics: both,
     steps: [
@@ -283,13 +283,13 @@ const sessions: readonly Scenario[] = [
     ],
   },
   {
-    name: "a session of a version with names, gone on with by ids",
+    name: "a session that switches from topic names to ids",
     versions: [7, 12],
     topics: both,
     steps: [open, { ...go(1), version: 13 }, { ...go(1), version: 18 }, go(1)],
   },
   {
-    name: "a session by ids, gone on with by names",
+    name: "a session that switches from topic ids to names",
     versions: [13, 18],
     topics: both,
     steps: [open, { ...go(1), version: 12 }, go(1)],

@@ -1,4 +1,4 @@
-// ListOffsets: times, the special ones, and who may ask.
+// ListOffsets: regular and special timestamps, isolation levels and replica ids.
 
 import { batch, longAgo, three } from "../batches.ts";
 import type { ApiScenarios, Body } from "../scenario.ts";
@@ -39,10 +39,10 @@ const times = [
 export const listOffsetsScenarios: ApiScenarios = {
   api: "ListOffsets",
   scenarios: [
-    each("special times", special, (at) => ask(at), { topics: filled }),
-    each("special times of an empty topic", special, (at) => ask(at), { topics: { a: {} } }),
+    each("special timestamps", special, (at) => ask(at), { topics: filled }),
+    each("special timestamps on an empty topic", special, (at) => ask(at), { topics: { a: {} } }),
     each("times", times, (at) => ask(at), { topics: filled }),
-    each("times of an empty topic", [0, 1, endOfTime], (at) => ask(at), { topics: { a: {} } }),
+    each("timestamps on an empty topic", [0, 1, endOfTime], (at) => ask(at), { topics: { a: {} } }),
     {
       name: "after records were deleted",
       topics: filled,
@@ -58,7 +58,7 @@ export const listOffsetsScenarios: ApiScenarios = {
       ],
     },
     {
-      name: "a topic that stamps records itself",
+      name: "a topic with LogAppendTime",
       topics: {
         a: { configs: { "message.timestamp.type": "LogAppendTime" }, batches: [batch()] },
       },
@@ -69,7 +69,7 @@ export const listOffsetsScenarios: ApiScenarios = {
       versions: [2, 11],
     }),
     each(
-      "a level and a time",
+      "read_committed with a timestamp",
       [-1, -2, -3, longAgo, longAgo + 11],
       (at) => ask(at, {}, { isolationLevel: 1 }),
       {
@@ -87,7 +87,7 @@ export const listOffsetsScenarios: ApiScenarios = {
       },
     ),
     each(
-      "a leader epoch and a time",
+      "a leader epoch with a timestamp",
       [0, 1],
       (currentLeaderEpoch) => ask(longAgo, { currentLeaderEpoch }),
       {
@@ -95,7 +95,7 @@ export const listOffsetsScenarios: ApiScenarios = {
         versions: [4, 11],
       },
     ),
-    each("who asks", [-1, -2, 1, 2, -3, 1_000], (replicaId) => ask(-1, {}, { replicaId }), {
+    each("replica ids", [-1, -2, 1, 2, -3, 1_000], (replicaId) => ask(-1, {}, { replicaId }), {
       topics: filled,
     }),
     each("timeouts", [0, -1, 2_147_483_647], (timeoutMs) => ask(-1, {}, { timeoutMs }), {
@@ -103,7 +103,7 @@ export const listOffsetsScenarios: ApiScenarios = {
       versions: [10, 11],
     }),
     {
-      name: "topics and partitions that are not there, or there twice",
+      name: "unknown and duplicate topics and partitions",
       topics: { a: { partitions: 2, batches: [batch()] } },
       steps: [
         { body: { replicaId: -1, topics: [] } },

@@ -1,4 +1,4 @@
-// Metadata: by name, by id, all of it, creation on demand.
+// Metadata: by name, by id, for all topics, and with auto-creation.
 
 import type { ApiScenarios, Body, Step } from "../scenario.ts";
 import { each, unknownId, zeroId } from "../scenario.ts";
@@ -41,7 +41,7 @@ export const metadataScenarios: ApiScenarios = {
       versions: [1, 13],
       steps: [{ body: { topics: null }, ownTopicsOnly: true }],
     },
-    each("names that are none", illegal, (name) => named(name), { versions: [4, 13] }),
+    each("invalid names", illegal, (name) => named(name), { versions: [4, 13] }),
     each(
       "internal names",
       ["__consumer_offsets", "__transaction_state", "__share_group_state", "__cluster_metadata"],
@@ -99,7 +99,7 @@ export const metadataScenarios: ApiScenarios = {
       ],
     },
     {
-      name: "by id, too early",
+      name: "by id, before version 12",
       topics,
       versions: [10, 11],
       steps: [
@@ -110,7 +110,7 @@ export const metadataScenarios: ApiScenarios = {
       ],
     },
     {
-      name: "creation on demand",
+      name: "auto-creation",
       steps: [
         { body: { topics: [{ name: "~new" }] } },
         ...creating({ topics: [{ name: "~newer" }, { name: "~new" }] }).slice(0, 1),
@@ -118,7 +118,7 @@ export const metadataScenarios: ApiScenarios = {
       versions: [0, 0],
     },
     {
-      name: "creation on demand, allowed",
+      name: "auto-creation, allowed",
       versions: [4, 13],
       steps: [
         { body: { topics: [{ name: "~new" }, { name: "a b" }], allowAutoTopicCreation: true } },
@@ -128,7 +128,7 @@ export const metadataScenarios: ApiScenarios = {
       ],
     },
     {
-      name: "creation on demand, forbidden",
+      name: "auto-creation, not allowed",
       versions: [4, 13],
       steps: [
         { body: { topics: [{ name: "~new" }], allowAutoTopicCreation: false } },
@@ -137,7 +137,7 @@ export const metadataScenarios: ApiScenarios = {
       ],
     },
     {
-      name: "creation on demand of names that collide",
+      name: "auto-creation of names that collide",
       versions: [4, 13],
       topics: { "x.y": {} },
       steps: [
@@ -149,13 +149,13 @@ export const metadataScenarios: ApiScenarios = {
   ],
 };
 
-/** Where the broker itself creates nothing. */
+/** With auto.create.topics.enable=false. */
 export const strictMetadata: ApiScenarios = {
   api: "Metadata",
   world: "strict",
   scenarios: [
     {
-      name: "no creation on demand",
+      name: "auto-creation disabled",
       steps: [
         { body: { topics: [{ name: "~new" }] } },
         { api: "CreateTopics", body: { topics: [], timeoutMs: 5_000 } },

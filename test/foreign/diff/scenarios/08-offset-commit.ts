@@ -1,4 +1,4 @@
-// OffsetCommit, OffsetFetch, OffsetDelete: what groups keep.
+// OffsetCommit, OffsetFetch and OffsetDelete.
 
 import type { ApiScenarios, Body, Scenario, Step } from "../scenario.ts";
 import { kept, unknownId, zeroId } from "../scenario.ts";
@@ -57,7 +57,7 @@ const offsetCommit: readonly Scenario[] = [
     ],
   },
   {
-    name: "offsets and epochs of all kinds",
+    name: "unusual offsets and epochs",
     topics,
     steps: [
       commit(at([0, -1], [1, -2], [2, 9_007_199_254_740_991])),
@@ -90,7 +90,7 @@ const offsetCommit: readonly Scenario[] = [
     ],
   },
   {
-    name: "topics and partitions that are not there",
+    name: "unknown topics and partitions",
     topics,
     steps: [
       commit(at([0, 1], [3, 1], [-1, 1])),
@@ -119,7 +119,7 @@ const offsetCommit: readonly Scenario[] = [
     ],
   },
   {
-    name: "a partition twice",
+    name: "a duplicate partition",
     topics,
     steps: [commit(at([0, 1], [0, 2])), lookAtOffsets],
   },
@@ -145,7 +145,7 @@ const offsetCommit: readonly Scenario[] = [
     ],
   },
   {
-    name: "members of nothing",
+    name: "members of an unknown group",
     topics,
     steps: [
       commit({ ...at([0, 1]), generationIdOrMemberEpoch: 0, memberId: "nobody" }),
@@ -155,7 +155,7 @@ const offsetCommit: readonly Scenario[] = [
     ],
   },
   {
-    name: "before the assignment and while another one joins",
+    name: "before the assignment and during a rebalance",
     topics,
     steps: [
       first("a"),
@@ -194,7 +194,7 @@ const ask = (some: readonly Body[] | null, more: Body = {}): Step => {
 
 const offsetFetch: readonly Scenario[] = [
   {
-    name: "some, and what there is not",
+    name: "known and unknown partitions",
     topics,
     steps: [
       ask([wanted("~a", 0, 1)]),
@@ -223,7 +223,7 @@ const offsetFetch: readonly Scenario[] = [
     ],
   },
   {
-    name: "stable ones",
+    name: "requireStable",
     versions: [7, 10],
     topics,
     steps: [
@@ -276,7 +276,7 @@ const offsetFetch: readonly Scenario[] = [
     ],
   },
   {
-    name: "ids that are no topic's",
+    name: "unknown topic ids",
     versions: [10, 10],
     topics,
     steps: [
@@ -288,7 +288,7 @@ const offsetFetch: readonly Scenario[] = [
     ],
   },
   {
-    name: "offsets of a topic that is deleted",
+    name: "offsets of a deleted topic",
     topics,
     steps: [
       committing(5),
@@ -306,7 +306,7 @@ const remove = (body: Body): Step => ({ api: "OffsetDelete", body: { groupId: "~
 
 const offsetDelete: readonly Scenario[] = [
   {
-    name: "of a group without members",
+    name: "an empty group",
     topics,
     steps: [
       remove(forget("~a", 0)),
@@ -325,7 +325,7 @@ const offsetDelete: readonly Scenario[] = [
     ],
   },
   {
-    name: "of a group with members",
+    name: "a group with members",
     topics,
     steps: [
       ...stable("a", { protocolType: "connect" }),

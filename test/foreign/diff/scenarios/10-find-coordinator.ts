@@ -1,4 +1,4 @@
-// FindCoordinator, DescribeGroups, ListGroups, DeleteGroups: groups from outside.
+// FindCoordinator, DescribeGroups, ListGroups and DeleteGroups.
 
 import type { ApiScenarios, Body, Scenario, Step } from "../scenario.ts";
 import { each, unknownId } from "../scenario.ts";
@@ -13,12 +13,12 @@ const find = (keyType: number, ...keys: readonly string[]): Body => ({
 const findCoordinator: readonly Scenario[] = [
   each("groups", ["~g", "", "a b", "x".repeat(300)], (key) => find(0, key)),
   each("transactions", ["~t", ""], (key) => find(1, key), { versions: [1, 6] }),
-  each("kinds of keys", [2, 3, -1, 127], (keyType) => find(keyType, "~g"), { versions: [1, 6] }),
+  each("key types", [2, 3, -1, 127], (keyType) => find(keyType, "~g"), { versions: [1, 6] }),
   each("several", [["~g", "~h"], ["~g", "~g"], ["~g", "", "~h"], []], (keys) => find(0, ...keys), {
     versions: [4, 6],
   }),
   each(
-    "shares of groups",
+    "share groups",
     [`g:${unknownId}:0`, "g", "g:x:0", `g:${unknownId}:x`, `:${unknownId}:0`],
     (key) => find(2, key),
     { versions: [5, 6] },

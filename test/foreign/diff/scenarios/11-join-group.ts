@@ -1,4 +1,4 @@
-// JoinGroup, SyncGroup, Heartbeat, LeaveGroup: the life of a classic group.
+// JoinGroup, SyncGroup, Heartbeat and LeaveGroup: the life cycle of a classic group.
 
 import type { ApiScenarios, Body, Scenario, Step } from "../scenario.ts";
 import { kept } from "../scenario.ts";
@@ -29,16 +29,16 @@ const instance = { groupInstanceId: "i" };
 
 function twoOf(joined: readonly Step[], versions: readonly [number, number]): readonly Scenario[] {
   const two = [...stable(), ...joined];
-  const name = `two members, ${versions[0] < 4 ? "at once" : "with ids first"}`;
+  const name = `two members, ${versions[0] < 4 ? "joining directly" : "getting ids first"}`;
   return [
     { name, versions, steps: [...two, describeGroup, beat("b")] },
     {
-      name: `${name}, and a third one where there may be two`,
+      name: `${name}, and a third that exceeds group.max.size`,
       versions,
       steps: [...two, first("c"), describeGroup],
     },
     {
-      name: `${name}, and a follower that comes again`,
+      name: `${name}, and a follower that rejoins`,
       versions,
       steps: [...two, again("b"), { ...again("b", other), isDeferred: true }, beat("a")],
     },
@@ -53,7 +53,7 @@ const joinGroup: readonly Scenario[] = [
   ...twoOf(joinedAtOnceBy("b"), [0, 3]),
   ...twoOf(joinedBy("b"), [4, 9]),
   {
-    name: "what is no request to join",
+    name: "invalid requests",
     steps: [
       join(joining("", { groupId: "" })),
       ...[5_999, 0, -1, 1_800_001, NEVER].map((sessionTimeoutMs) =>
@@ -67,13 +67,13 @@ const joinGroup: readonly Scenario[] = [
     ],
   },
   {
-    name: "bounds of sessions",
+    name: "session timeout limits",
     steps: [6_000, 1_800_000].map((sessionTimeoutMs) =>
       join(joining("", { sessionTimeoutMs, groupId: `~${sessionTimeoutMs}` })),
     ),
   },
   {
-    name: "protocols that do not fit the group's",
+    name: "incompatible protocols",
     steps: [
       ...stable(),
       join(joining("", { protocolType: "other" })),
@@ -87,7 +87,7 @@ const joinGroup: readonly Scenario[] = [
     ],
   },
   {
-    name: "other types of protocols",
+    name: "other protocol types",
     steps: [
       first("a", { protocolType: "connect", ...other }),
       again("a", { protocolType: "connect", ...other }),
@@ -142,7 +142,7 @@ const sync = (more: Body): Step => ({
 
 const syncGroup: readonly Scenario[] = [
   {
-    name: "good ones",
+    name: "valid requests",
     steps: [
       first("a"),
       again("a"),
@@ -154,7 +154,7 @@ const syncGroup: readonly Scenario[] = [
   },
   { name: "two members", steps: [...stable(), ...joinedBy("b")] },
   {
-    name: "what is not in order",
+    name: "invalid requests",
     steps: [
       sync({ memberId: "nobody", generationId: 1 }),
       first("a"),
@@ -174,14 +174,14 @@ const syncGroup: readonly Scenario[] = [
     ],
   },
   {
-    name: "in a group that is joined anew",
+    name: "during a rebalance",
     steps: [...stable(), first("b"), { ...again("b"), isDeferred: true }, sync({})],
   },
 ];
 
 const heartbeat: readonly Scenario[] = [
   {
-    name: "good ones and others",
+    name: "valid and invalid requests",
     steps: [
       beat("a", { generationId: 1, memberId: "nobody" }),
       ...stable(),
@@ -196,7 +196,7 @@ const heartbeat: readonly Scenario[] = [
     ],
   },
   {
-    name: "before the assignment, and while another one joins",
+    name: "before the assignment and during a rebalance",
     steps: [first("a"), again("a"), beat("a"), syncing("a", ["a"]), ...joinedBy("b"), beat("b")],
   },
   {
@@ -217,7 +217,7 @@ const leave = (members: readonly Body[], more: Body = {}): Step => ({
 
 const leaveGroup: readonly Scenario[] = [
   {
-    name: "good ones and others",
+    name: "valid and invalid requests",
     steps: [
       leave([{ memberId: "nobody" }]),
       ...stable(),
@@ -231,11 +231,11 @@ const leaveGroup: readonly Scenario[] = [
     ],
   },
   {
-    name: "who has only been given an id",
+    name: "a pending member",
     steps: [first("a"), leave([{ memberId: kept("a") }]), again("a"), describeGroup],
   },
   {
-    name: "several at once",
+    name: "several members at once",
     versions: [3, 5],
     steps: [
       ...stable(),
@@ -272,5 +272,5 @@ export const syncGroupScenarios: ApiScenarios = suiteOf(SYNC, syncGroup);
 export const heartbeatScenarios: ApiScenarios = suiteOf("Heartbeat", heartbeat);
 export const leaveGroupScenarios: ApiScenarios = suiteOf("LeaveGroup", [
   ...leaveGroup,
-  { name: "and all is over", steps: [...stable(), leaving("a"), beat("a"), describeGroup] },
+  { name: "the last member", steps: [...stable(), leaving("a"), beat("a"), describeGroup] },
 ]);

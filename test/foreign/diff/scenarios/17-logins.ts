@@ -1,5 +1,5 @@
-// SaslHandshake and SaslAuthenticate, where clients have to log in. Connections that are called "bare" have not when they
-// begin; all others are the admin's.
+// SaslHandshake and SaslAuthenticate, on a listener that requires a login. Connections whose names
+// start with "bare" begin unauthenticated. All others are logged in as admin.
 
 import type { ApiScenarios, Step } from "../scenario.ts";
 
@@ -8,7 +8,7 @@ const bytesOf = (text: string): Uint8Array => new TextEncoder().encode(text);
 
 const mechanisms = ["PLAIN", "SCRAM-SHA-256", "SCRAM-SHA-512", "GSSAPI", "plain", ""];
 
-/** Each login on a connection of its own: a failed one is the last thing that a connection hears. */
+/** Uses a new connection for each login, because a failed login closes the connection. */
 function logins(mechanism: string, tokens: readonly (readonly string[])[]): readonly Step[] {
   return tokens.flatMap((messages, at) => {
     const connection = `bare ${at}`;
@@ -34,7 +34,7 @@ export const loginScenarios: readonly ApiScenarios[] = [
       },
       { name: "after the login", steps: [{ body: { mechanism: "PLAIN" } }] },
       {
-        name: "with something else before it",
+        name: "other requests before the handshake",
         steps: ["Metadata", "SaslAuthenticate", "ListGroups"].map((api) => ({
           api,
           connection: `bare ${api}`,
@@ -47,7 +47,7 @@ export const loginScenarios: readonly ApiScenarios[] = [
     world,
     scenarios: [
       {
-        name: "by PLAIN",
+        name: "PLAIN",
         steps: logins("PLAIN", [
           ["\0alice\0hers"],
           ["alice\0alice\0hers"],
@@ -62,7 +62,7 @@ export const loginScenarios: readonly ApiScenarios[] = [
         ]),
       },
       {
-        name: "by SCRAM",
+        name: "SCRAM",
         steps: logins("SCRAM-SHA-256", [
           ["n,,n=nobody,r=abc", "c=biws,r=abc,p=AAAA"],
           ["n,,n=nobody,r=abc", "nonsense"],

@@ -1,4 +1,4 @@
-// ApiVersions, and what is no request that a broker serves.
+// ApiVersions, and requests with unsupported API keys, versions or headers.
 
 import { apis } from "../../../../protocol/src/kafka/api-keys.ts";
 import { handlers } from "../../../../src/actors/front-door/handlers/index.ts";
@@ -12,7 +12,7 @@ const hex = (value: number, bytes: number): string =>
     .toString(16)
     .padStart(bytes * 2, "0");
 
-/** A header with a client id of one letter, and a body. */
+/** A request header with a one-letter client id, followed by `body`. */
 const header = (key: number, version: number, body = ""): string =>
   `${hex(key, 2)}${hex(version, 2)}00000007000178${body}`;
 
@@ -28,7 +28,7 @@ const beyond = [...served].flatMap(([key, [min, max]]) =>
     ? []
     : [ask(key, max + 1), ask(key, 32_767), ask(key, -1), ...(min > 0 ? [ask(key, min - 1)] : [])],
 );
-/** Of the past, of other listeners, of nobody. */
+/** API keys that were removed, belong to other listeners, or don't exist. */
 const keysOfNobody = [
   4, 5, 6, 7, 52, 53, 54, 56, 58, 59, 62, 63, 67, 70, 73, 95, 999, 32_767, -1, -32_768,
 ];
@@ -37,11 +37,11 @@ export const apiVersionsScenarios: ApiScenarios = {
   api: "ApiVersions",
   scenarios: [
     {
-      name: "what is served",
+      name: "supported APIs",
       steps: [{ body: { clientSoftwareName: "diff", clientSoftwareVersion: "1" } }],
     },
     each(
-      "names of clients",
+      "client software names",
       names,
       (clientSoftwareName) => ({ clientSoftwareName, clientSoftwareVersion: "1" }),
       {
@@ -49,7 +49,7 @@ export const apiVersionsScenarios: ApiScenarios = {
       },
     ),
     each(
-      "versions of clients",
+      "client software versions",
       names,
       (clientSoftwareVersion) => ({ clientSoftwareName: "a", clientSoftwareVersion }),
       {
@@ -57,24 +57,24 @@ export const apiVersionsScenarios: ApiScenarios = {
       },
     ),
     {
-      name: "versions that there are not",
+      name: "unsupported versions",
       versions: [0, 0],
       steps: [5, 6, 100, 32_767, -1, -32_768].map((version) => ({
         raw: header(18, version, "00"),
         version: 0,
       })),
     },
-    { name: "other APIs' versions that there are not", versions: [0, 0], steps: beyond },
-    { name: "keys of nobody", versions: [0, 0], steps: keysOfNobody.map((key) => ask(key, 0)) },
+    { name: "unsupported versions of other APIs", versions: [0, 0], steps: beyond },
+    { name: "unknown API keys", versions: [0, 0], steps: keysOfNobody.map((key) => ask(key, 0)) },
     {
-      name: "keys that Gofka does not serve yet",
+      name: "API keys that Gofka doesn't support yet",
       versions: [0, 0],
       steps: apis
         .filter(({ key }) => !served.has(key) && !keysOfNobody.includes(key))
         .map(({ key, request }) => ask(key, request.versions[1])),
     },
     {
-      name: "bodies of another length",
+      name: "bodies of the wrong length",
       steps: [
         { tail: "00" },
         { tail: "ffffffff", connection: "second" },

@@ -1,4 +1,4 @@
-// CreateTopics: names, counts, assignments, configs, and what is made of them.
+// CreateTopics: names, counts, assignments, configs and the resulting topics.
 
 import type { ApiScenarios, Body, Scenario, Step } from "../scenario.ts";
 import { each } from "../scenario.ts";
@@ -117,10 +117,10 @@ export const createTopicsScenarios: ApiScenarios = {
       name: "one",
       steps: [{ body: make(topic({ numPartitions: 3 })) }, look, { body: make(topic()) }],
     },
-    { name: "only looked at", steps: [{ body: check(topic({ numPartitions: 3 })) }, look] },
+    { name: "validateOnly", steps: [{ body: check(topic({ numPartitions: 3 })) }, look] },
     { name: "none", steps: [{ body: make() }, { body: check() }] },
     {
-      name: "several, good ones and bad ones",
+      name: "a mix of valid and invalid topics",
       steps: [
         {
           body: make(
@@ -134,7 +134,7 @@ export const createTopicsScenarios: ApiScenarios = {
       ],
     },
     {
-      name: "a name twice",
+      name: "a duplicate name",
       steps: [{ body: make(topic(), topic({ numPartitions: 2 }), topic({ name: "~b" })) }, look],
     },
     each("names", illegal, (name) => check(topic({ name }))),
@@ -155,7 +155,7 @@ export const createTopicsScenarios: ApiScenarios = {
       check(topic({ replicationFactor })),
     ),
     {
-      name: "all by default",
+      name: "all defaults",
       steps: [{ body: make(topic({ numPartitions: -1, replicationFactor: -1 })) }, look],
     },
     {
@@ -183,7 +183,7 @@ export const createTopicsScenarios: ApiScenarios = {
     },
     settings,
     {
-      name: "configs that stay",
+      name: "stored configs",
       steps: [
         {
           body: make(
@@ -214,7 +214,7 @@ export const strictCreateTopics: ApiScenarios = {
   world: "strict",
   scenarios: [
     {
-      name: "all by default",
+      name: "all defaults",
       steps: [{ body: make(topic({ numPartitions: -1, replicationFactor: -1 })) }, look],
     },
   ],

@@ -29,7 +29,7 @@ export const deleteTopicsScenarios: ApiScenarios = {
         look,
       ],
     },
-    each("names that no topic has", ["", ".", "a b", "x".repeat(250)], (name) => byName(name), {
+    each("invalid names", ["", ".", "a b", "x".repeat(250)], (name) => byName(name), {
       versions: old,
     }),
     {
@@ -55,7 +55,7 @@ export const deleteTopicsScenarios: ApiScenarios = {
       ],
     },
     {
-      name: "and made again",
+      name: "recreating a deleted topic",
       topics: { a: {} },
       versions: old,
       steps: [

@@ -1,4 +1,4 @@
-// DeleteRecords: how far, and what is left.
+// DeleteRecords: valid and invalid offsets, and the records that remain.
 
 import { batch, longAgo } from "../batches.ts";
 import type { ApiScenarios, Body, Step } from "../scenario.ts";
@@ -42,22 +42,22 @@ export const deleteRecordsScenarios: ApiScenarios = {
   api: "DeleteRecords",
   scenarios: [
     {
-      name: "further and further",
+      name: "successive deletions",
       topics: filled,
       steps: [0, 1, 4, 4, 2, 0, 9, -1, 10].flatMap((offset) => [{ body: until(offset) }, start]),
     },
     {
-      name: "what is left",
+      name: "remaining records",
       topics: filled,
       steps: [{ body: until(4) }, read(3), read(4), read(5)],
     },
     { name: "all", topics: filled, steps: [{ body: until(-1) }, start, read(8), read(9)] },
-    each("offsets that are none", [-2, -3, 10, 1e15, -1e15], (offset) => until(offset), {
+    each("out-of-range offsets", [-2, -3, 10, 1e15, -1e15], (offset) => until(offset), {
       topics: filled,
     }),
     each("an empty partition", [0, -1, 1], (offset) => until(offset, 1), { topics: filled }),
     {
-      name: "topics and partitions that are not there",
+      name: "unknown topics and partitions",
       topics: filled,
       steps: [
         { body: { topics: [], timeoutMs: 1_000 } },
@@ -104,12 +104,12 @@ export const deleteRecordsScenarios: ApiScenarios = {
       ],
     },
     {
-      name: "a topic that is only compacted",
+      name: "cleanup.policy=compact",
       topics: { a: { configs: { "cleanup.policy": "compact" }, batches: [batch()] } },
       steps: [{ body: until(1) }],
     },
     {
-      name: "a topic that is compacted and cut",
+      name: "cleanup.policy=compact,delete",
       topics: { a: { configs: { "cleanup.policy": "compact,delete" }, batches: [batch()] } },
       steps: [{ body: until(1) }],
     },

@@ -1,4 +1,4 @@
-// InitProducerId: of idempotent producers, and of transactional ones (24-transactions.ts).
+// InitProducerId for idempotent and transactional producers (see also 24-transactions.ts).
 
 import type { ApiScenarios, Body } from "../scenario.ts";
 import { each, kept } from "../scenario.ts";

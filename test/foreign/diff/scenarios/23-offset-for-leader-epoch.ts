@@ -1,4 +1,4 @@
-// OffsetForLeaderEpoch: where an epoch ended.
+// OffsetForLeaderEpoch: the end offsets of leader epochs.
 
 import { batch } from "../batches.ts";
 import type { ApiScenarios, Body } from "../scenario.ts";
@@ -24,12 +24,12 @@ export const offsetForLeaderEpochScenarios: ApiScenarios = {
         topics: filled,
       },
     ),
-    each("who asks", [-1, -2, 1, 2, -3], (replicaId) => ask(0, {}, { replicaId }), {
+    each("replica ids", [-1, -2, 1, 2, -3], (replicaId) => ask(0, {}, { replicaId }), {
       topics: filled,
       versions: [3, 4],
     }),
     {
-      name: "topics and partitions that are not there, or there twice",
+      name: "unknown and duplicate topics and partitions",
       topics: { a: { partitions: 2, batches: [batch()] } },
       steps: [
         { body: { topics: [] } },

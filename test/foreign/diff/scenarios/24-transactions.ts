@@ -1,5 +1,5 @@
-// Transactional producers, as their coordinator answers them: who they are, which partitions they add, how they end;
-// out of order, and as somebody else.
+// The transaction coordinator's APIs: initializing producers, adding partitions and ending
+// transactions, including out of order and with the wrong producer id or epoch.
 
 import type { ApiScenarios, Body, Scenario, Step } from "../scenario.ts";
 import { kept } from "../scenario.ts";
@@ -21,7 +21,7 @@ const init: Step = { api: "InitProducerId", body: asking(), keep };
 
 type Topics = Readonly<Record<string, readonly number[]>>;
 
-/** In the shape of every version. */
+/** Builds a body that works for every version. */
 function adding(who: Body, topics: Topics = { "~a": [0] }, more: Body = {}): Step {
   const { producerId, producerEpoch } = who;
   const { transactionalId = id, ...rest } = more;
@@ -46,7 +46,7 @@ const ended = (who: Body, committed: boolean): Step => ({ ...ending(who, committ
 const describe: Step = { api: "DescribeTransactions", body: { transactionalIds: [id] } };
 const topics = { a: { partitions: 3 } };
 
-/** At the version that the scenario is at. */
+/** Runs the step with the scenario's own API and version. */
 function own({ api: _, ...step }: Step): Step {
   return step;
 }
@@ -65,7 +65,7 @@ const addPartitions: readonly Scenario[] = [
     ],
   },
   {
-    name: "as somebody else",
+    name: "wrong producer id or epoch",
     topics,
     steps: [
       own(adding(nobody)),
@@ -77,7 +77,7 @@ const addPartitions: readonly Scenario[] = [
     ],
   },
   {
-    name: "what is not there",
+    name: "unknown topics and partitions",
     topics,
     steps: [
       init,
@@ -89,7 +89,7 @@ const addPartitions: readonly Scenario[] = [
     ],
   },
   {
-    name: "only to be verified",
+    name: "verifyOnly",
     versions: [4, 5],
     topics,
     steps: [
@@ -104,7 +104,7 @@ const addPartitions: readonly Scenario[] = [
     ],
   },
   {
-    name: "after the end",
+    name: "after the transaction ends",
     topics,
     steps: [init, old(adding(producer)), ending(producer, true), own(adding(producer))],
   },
@@ -116,7 +116,7 @@ const addOffsets = (who: Body, more: Body = {}): Step => ({
 
 const addOffsetsToTxn: readonly Scenario[] = [
   {
-    name: "of groups",
+    name: "valid and invalid requests",
     steps: [
       addOffsets(nobody),
       init,
@@ -131,10 +131,10 @@ const addOffsetsToTxn: readonly Scenario[] = [
 ];
 
 const both = [true, false];
-/** Before version 5 the epoch stays. */
+/** Before version 5, EndTxn doesn't bump the epoch. */
 const first: readonly Scenario[] = [
   ...both.map((committed): Scenario => ({
-    name: `first protocol: ${committed ? "commit" : "abort"}`,
+    name: `transactions v1: ${committed ? "commit" : "abort"}`,
     versions: [0, 4],
     topics,
     steps: [
@@ -155,7 +155,7 @@ const first: readonly Scenario[] = [
 
 const second: readonly Scenario[] = [
   ...both.map((committed): Scenario => ({
-    name: `second protocol: ${committed ? "commit" : "abort"}`,
+    name: `transactions v2: ${committed ? "commit" : "abort"}`,
     versions: [5, 5],
     topics,
     steps: [
@@ -168,7 +168,7 @@ const second: readonly Scenario[] = [
       ...[other, older, newer].map((who) => own(ending(who, committed))),
       own(ending(producer, committed)),
       describe,
-      // The same again, as if it had not heard the answer.
+      // Retry, as if the response had been lost.
       ...both.map((each) => own(ending(producer, each))),
       own(ending(newer, true)),
       own(ending(newer, false)),
@@ -185,11 +185,11 @@ const again = (who: Body): Step => ({ body: asking(who) });
 
 export const transactionalInit: readonly Scenario[] = [
   {
-    name: "transactional: again and again",
+    name: "transactional: repeated initialization",
     steps: [{ body: asking(), keep }, again({}), { body: asking(), keep }, describe],
   },
   {
-    name: "transactional: as who it has been",
+    name: "transactional: with an existing id and epoch",
     versions: [3, 5],
     steps: [
       again(nobody),
@@ -197,7 +197,7 @@ export const transactionalInit: readonly Scenario[] = [
       again(other),
       again(newer),
       again(older),
-      // It is bumped, and then the answer is repeated.
+      // The first request bumps the epoch. Its retry gets the same response.
       ...[producer, producer, newer, producer].map(again),
       describe,
     ],
@@ -233,7 +233,7 @@ export const transactionScenarios: readonly ApiScenarios[] = [
     api: "DescribeTransactions",
     scenarios: [
       {
-        name: "known, unknown and without a name",
+        name: "known, unknown and empty ids",
         topics,
         steps: [
           init,
@@ -262,7 +262,7 @@ export const transactionScenarios: readonly ApiScenarios[] = [
         ],
       },
       {
-        name: "for long",
+        name: "by duration",
         versions: [1, 2],
         topics,
         steps: [
@@ -272,7 +272,7 @@ export const transactionScenarios: readonly ApiScenarios[] = [
         ],
       },
       {
-        name: "by a pattern of their names",
+        name: "by id pattern",
         versions: [2, 2],
         topics,
         steps: [

@@ -1,5 +1,5 @@
-// Transactions as partitions see them: which batches are taken, what read_committed readers get, and how markers end
-// what their coordinator does not.
+// Transactions at the partition: which batches are accepted, what read_committed consumers get, and
+// how WriteTxnMarkers ends a transaction without its coordinator.
 
 import { batch, three } from "../batches.ts";
 import type { ApiScenarios, Body, Make, Scenario, Step } from "../scenario.ts";
@@ -20,7 +20,7 @@ type Changes = {
   readonly control?: boolean;
 };
 
-/** Three records of the producer, from that sequence number on. */
+/** A batch of three records from the producer, starting at `baseSequence`. */
 const records =
   (baseSequence: number, { id: plus = 0, epoch = 0, ...rest }: Changes = {}): Make =>
   (value) =>
@@ -52,7 +52,7 @@ function add(partitions: readonly number[] = [0]): Step {
 function end(committed: boolean, version = 5): Step {
   const producer = { producerId: kept("id"), producerEpoch: kept("epoch") };
   const body = { transactionalId: id, ...producer, committed };
-  // Before version 5 the producer goes on as it is.
+  // Before version 5, the producer keeps its id and epoch.
   return { api: "EndTxn", version, body, ...(version >= 5 && { keep }) };
 }
 
@@ -82,7 +82,7 @@ const latest = (isolationLevel: number): Step => ({
 
 const topics = { a: { partitions: 2 } };
 
-/** For Produce. */
+/** These scenarios run as part of the Produce suite. */
 export const inTransactions: readonly Scenario[] = [
   {
     name: "in a transaction",
@@ -92,19 +92,19 @@ export const inTransactions: readonly Scenario[] = [
       sent(records(6, { transactional: false })),
       sent(records(6, { control: true })),
       ...[...looks, latest(0), latest(1), producers, end(true, 4), ...looks, producers],
-      // The next one has not begun here.
+      // The partition hasn't been added to the next transaction yet.
       sent(records(6)),
       ...[add(), sent(records(6)), end(false, 4), ...looks],
     ],
   },
   {
-    name: "in a transaction that the partition is not part of",
+    name: "in a transaction that doesn't include the partition",
     versions: [3, 11],
     topics,
     steps: [init, sent(records(0)), add([1]), sent(records(0)), ...looks],
   },
   {
-    name: "in transactions that partitions join by themselves",
+    name: "in transactions that add partitions implicitly",
     versions: [12, 13],
     topics,
     steps: [
@@ -113,7 +113,7 @@ export const inTransactions: readonly Scenario[] = [
     ],
   },
   {
-    name: "in a transaction, as somebody else",
+    name: "in a transaction, with the wrong producer id or epoch",
     topics,
     steps: [
       ...[init, add()],
@@ -186,7 +186,7 @@ export const writeTxnMarkersScenarios: ApiScenarios = {
       ],
     },
     {
-      name: "for what is not there",
+      name: "for unknown topics and partitions",
       topics,
       steps: [
         init,

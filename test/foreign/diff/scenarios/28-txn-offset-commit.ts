@@ -1,4 +1,5 @@
-// TxnOffsetCommit: offsets of groups in transactions, until the transaction has ended and after; by whom they may be put.
+// TxnOffsetCommit: group offsets before and after the transaction ends, and which producers and
+// members may commit them.
 
 import type { ApiScenarios, Body, Scenario, Step } from "../scenario.ts";
 import { kept } from "../scenario.ts";
@@ -18,7 +19,7 @@ const init: Step = {
   body: { transactionalId: id, transactionTimeoutMs: 600_000 },
   keep,
 };
-/** What versions before 5 need, and the last one does not mind. */
+/** Required before version 5, and harmless in version 5. */
 const add: Step = {
   api: "AddOffsetsToTxn",
   body: { transactionalId: id, groupId: "~g", ...producer },
@@ -79,7 +80,7 @@ const scenarios: readonly Scenario[] = [
     ],
   })),
   {
-    name: "beside plain commits",
+    name: "mixed with plain commits",
     topics,
     steps: [
       init,
@@ -92,7 +93,7 @@ const scenarios: readonly Scenario[] = [
     ],
   },
   {
-    name: "as somebody else",
+    name: "wrong producer id or epoch",
     topics,
     steps: [
       commit(at("~a", [0, 5]), { producerId: 1_000_000, producerEpoch: 0 }),
@@ -104,12 +105,12 @@ const scenarios: readonly Scenario[] = [
     ],
   },
   {
-    name: "without a word to the coordinator before",
+    name: "without AddOffsetsToTxn",
     topics,
     steps: [init, commit(at("~a", [0, 5])), look(true), end(true), look(true)],
   },
   {
-    name: "what is not there",
+    name: "unknown topics and partitions",
     topics,
     steps: [
       init,
@@ -173,7 +174,7 @@ const scenarios: readonly Scenario[] = [
     ],
   },
   {
-    name: "deleted before the end",
+    name: "deleted before the transaction ends",
     topics,
     steps: [
       plain(2, 1),

@@ -1,5 +1,5 @@
-// What consoles and mirrors ask a broker as they open: ACLs, quotas, users, tokens, reassignments and
-// transactions, where nobody has set up any.
+// Requests that web consoles and mirroring tools send at start-up, on a broker with no ACLs,
+// quotas, users, tokens, reassignments or transactions.
 
 import type { ApiScenarios } from "../scenario.ts";
 import { each, one } from "../scenario.ts";
@@ -34,9 +34,9 @@ export const nothingSetUp: readonly ApiScenarios[] = [
     api: "DescribeAcls",
     scenarios: [
       one("any", anyAcl),
-      one("of a topic", { ...anyAcl, resourceTypeFilter: 2, resourceNameFilter: "a" }),
+      one("a topic", { ...anyAcl, resourceTypeFilter: 2, resourceNameFilter: "a" }),
       each(
-        "oddities",
+        "invalid values",
         [...oddities, { resourceTypeFilter: 0 }, { patternTypeFilter: 0 }],
         (odd) => ({
           ...anyAcl,
@@ -50,7 +50,7 @@ export const nothingSetUp: readonly ApiScenarios[] = [
     scenarios: [
       one("two", { creations: [acl, { ...acl, resourceName: "b" }] }),
       one("none", { creations: [] }),
-      each("oddities", [...oddities, { resourceType: 0 }, { resourceName: "" }], (odd) => ({
+      each("invalid values", [...oddities, { resourceType: 0 }, { resourceName: "" }], (odd) => ({
         creations: [{ ...acl, ...odd }],
       })),
     ],
@@ -60,15 +60,15 @@ export const nothingSetUp: readonly ApiScenarios[] = [
     scenarios: [
       one("two", { filters: [anyAcl, { ...anyAcl, resourceTypeFilter: 2 }] }),
       one("none", { filters: [] }),
-      each("oddities", oddities, (odd) => ({ filters: [{ ...anyAcl, ...odd }] })),
+      each("invalid values", oddities, (odd) => ({ filters: [{ ...anyAcl, ...odd }] })),
     ],
   },
   {
     api: "DescribeDelegationToken",
     scenarios: [
       one("all", { owners: null }),
-      one("of nobody", { owners: [] }),
-      one("of a user", { owners: [{ principalType: "User", principalName: "a" }] }),
+      one("no owners", { owners: [] }),
+      one("a user", { owners: [{ principalType: "User", principalName: "a" }] }),
     ],
   },
   {
@@ -92,9 +92,9 @@ export const nothingSetUp: readonly ApiScenarios[] = [
     api: "DescribeClientQuotas",
     scenarios: [
       one("all", { components: [], strict: false }),
-      one("exactly none", { components: [], strict: true }),
+      one("strict, without components", { components: [], strict: true }),
       each(
-        "of",
+        "one component",
         [
           ...["user", "client-id", "ip", "nobody", ""].flatMap((entityType) =>
             [0, 1, 2, 3, -1].map((matchType) => ({
@@ -110,7 +110,7 @@ export const nothingSetUp: readonly ApiScenarios[] = [
         (component) => ({ components: [component], strict: false }),
       ),
       each(
-        "of two",
+        "two components",
         [
           ["user", "client-id"],
           ["user", "user"],
@@ -128,17 +128,17 @@ export const nothingSetUp: readonly ApiScenarios[] = [
     api: "DescribeUserScramCredentials",
     scenarios: [
       one("all", { users: null }),
-      one("of nobody", { users: [] }),
-      one("of users", { users: [{ name: "a" }, { name: "b" }] }),
-      one("of one twice", { users: [{ name: "a" }, { name: "a" }, { name: "b" }] }),
-      one("without a name", { users: [{ name: "" }] }),
+      one("no users", { users: [] }),
+      one("two users", { users: [{ name: "a" }, { name: "b" }] }),
+      one("a duplicate user", { users: [{ name: "a" }, { name: "a" }, { name: "b" }] }),
+      one("an empty name", { users: [{ name: "" }] }),
     ],
   },
   {
     api: "ListTransactions",
     scenarios: [
       one("all", {}),
-      one("of a producer", { producerIdFilters: [7] }),
+      one("by producer id", { producerIdFilters: [7] }),
       each(
         "by state",
         [
@@ -151,7 +151,7 @@ export const nothingSetUp: readonly ApiScenarios[] = [
         ].concat("Dead", "PrepareEpochFence", "ongoing", "nonsense", ""),
         (state) => ({ stateFilters: ["Ongoing", state] }),
       ),
-      each("for long", [0, 1, -1, -7], (durationFilter) => ({ durationFilter }), {
+      each("by duration", [0, 1, -1, -7], (durationFilter) => ({ durationFilter }), {
         versions: [1, 2],
       }),
       each(

@@ -1,5 +1,4 @@
-// CreateAcls, DescribeAcls and DeleteAcls where there is an authorizer: what is made, found and removed, and
-// what is refused.
+// CreateAcls, DescribeAcls and DeleteAcls with an authorizer: valid and invalid requests.
 
 import type { ApiScenarios, Body, Step } from "../scenario.ts";
 
@@ -51,9 +50,9 @@ export const aclScenarios: readonly ApiScenarios[] = [
     api: "CreateAcls",
     world,
     scenarios: [
-      { name: "some, and again", steps: [some, some, describe()] },
+      { name: "creating the same ACLs twice", steps: [some, some, describe()] },
       {
-        name: "that cannot be",
+        name: "invalid ACLs",
         steps: [
           create({ resourceName: "" }, {}),
           create({ resourceType: 4 }, { resourceType: 4, resourceName: "kafka-cluster" }),
@@ -62,14 +61,14 @@ export const aclScenarios: readonly ApiScenarios[] = [
           describe(),
         ],
       },
-      { name: "of each type", steps: codes.map((resourceType) => create({ resourceType })) },
+      { name: "each resource type", steps: codes.map((resourceType) => create({ resourceType })) },
       {
-        name: "of each pattern",
+        name: "each pattern type",
         steps: codes.map((resourcePatternType) => create({ resourcePatternType })),
       },
-      { name: "of each operation", steps: codes.map((operation) => create({ operation })) },
+      { name: "each operation", steps: codes.map((operation) => create({ operation })) },
       {
-        name: "of each permission",
+        name: "each permission type",
         steps: codes.map((permissionType) => create({ permissionType })),
       },
     ],
@@ -98,11 +97,11 @@ export const aclScenarios: readonly ApiScenarios[] = [
     world,
     scenarios: [
       {
-        name: "by filters that overlap",
+        name: "overlapping filters",
         steps: [some, remove({ operation: 4 }, {}, { resourceTypeFilter: 3 }), describe()],
       },
       {
-        name: "by filters that cannot be",
+        name: "invalid filters",
         steps: [
           some,
           ...codes.map((resourceTypeFilter) => remove({ resourceTypeFilter, operation: 9 })),

@@ -1,4 +1,4 @@
-// DescribeConfigs: of topics, brokers, loggers, client metrics, groups.
+// DescribeConfigs for topics, brokers, loggers, client metrics and groups.
 
 import type { ApiScenarios, Body } from "../scenario.ts";
 import { each } from "../scenario.ts";
@@ -36,7 +36,7 @@ export const describeConfigsScenarios: ApiScenarios = {
         { body: of(TOPIC, "~a", ["no.such.config", "retention.ms"]) },
       ],
     },
-    each("topics that are not there", ["~none", "", ".", "a b", "x".repeat(250)], (name) =>
+    each("unknown topics", ["~none", "", ".", "a b", "x".repeat(250)], (name) =>
       of(TOPIC, name),
     ),
     {
@@ -55,13 +55,13 @@ export const describeConfigsScenarios: ApiScenarios = {
         { body: of(BROKER, "", ["message.max.bytes"]) },
       ],
     },
-    each("brokers that are not there", ["2", "-1", "x", "1.0", "01", " 1"], (name) =>
+    each("unknown brokers", ["2", "-1", "x", "1.0", "01", " 1"], (name) =>
       of(BROKER, name, ["node.id"]),
     ),
     each("loggers", ["1", "2", "", "x"], (name) => of(LOGGER, name, ["root"])),
     each("client metrics", ["~m", ""], (name) => of(METRICS, name)),
     each("groups", ["~g", ""], (name) => of(GROUP, name)),
-    each("types that there are not", [0, 1, 3, 5, 64, 127, -1], (type) => of(type, "~a")),
+    each("unknown resource types", [0, 1, 3, 5, 64, 127, -1], (type) => of(type, "~a")),
     {
       name: "several",
       topics: { a: {}, b: {} },

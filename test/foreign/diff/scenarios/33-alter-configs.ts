@@ -54,7 +54,7 @@ const look = (type = TOPIC, name = "~a", keys: readonly string[] | null = null):
 const configs = { "retention.ms": "1234", "cleanup.policy": "delete" };
 const topics = { a: { configs }, b: {} };
 
-/** Where a change may be sent to, good or not; `body`: what it changes. */
+/** Applies the change in `body` to valid and invalid resources. */
 function places(body: Body): readonly Step[] {
   return [
     ...["~none", "", ".", "a b", "x".repeat(250)].map((name) => make(on(TOPIC, name, body))),
@@ -110,19 +110,19 @@ const replacing: readonly Scenario[] = [
   },
   { name: "values", topics, steps: [...values.map((pair) => check(replace(pair))), look()] },
   {
-    name: "values, and they stay as they were",
+    name: "an invalid value changes nothing",
     topics,
     steps: [make(replace(["segment.ms", "60000"], ["retention.ms", "x"])), look()],
   },
   {
-    name: "a name twice",
+    name: "a duplicate name",
     topics,
     steps: [make(replace(["retention.ms", "5"], ["retention.ms", "6"])), look()],
   },
-  { name: "places", topics, steps: places(replace(["retention.ms", "55"])) },
-  // Kafka gives no answer at all, so one version is enough.
+  { name: "resources", topics, steps: places(replace(["retention.ms", "55"])) },
+  // Kafka never responds, so one version is enough.
   {
-    name: "a resource twice",
+    name: "a duplicate resource",
     versions: [2, 2],
     topics,
     steps: twice(replace(["retention.ms", "55"])).slice(0, 1),
@@ -178,8 +178,8 @@ const changing: readonly Scenario[] = [
       look(),
     ],
   },
-  { name: "places", topics, steps: places(change([SET, "retention.ms", "55"])) },
-  { name: "a resource twice", topics, steps: twice(change([SET, "retention.ms", "55"])) },
+  { name: "resources", topics, steps: places(change([SET, "retention.ms", "55"])) },
+  { name: "a duplicate resource", topics, steps: twice(change([SET, "retention.ms", "55"])) },
 ];
 
 const ofBroker = (name: string, ...operations: readonly Operation[]): Body =>

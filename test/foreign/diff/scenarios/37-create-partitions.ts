@@ -1,4 +1,4 @@
-// CreatePartitions: how many, where, and what is refused.
+// CreatePartitions: counts, assignments and errors.
 
 import type { ApiScenarios, Body, Step } from "../scenario.ts";
 import { each } from "../scenario.ts";
@@ -38,10 +38,10 @@ export const createPartitionsScenarios: ApiScenarios = {
         look,
       ],
     },
-    { name: "only looked at", topics, steps: [{ body: check(topic(4)) }, look] },
+    { name: "validateOnly", topics, steps: [{ body: check(topic(4)) }, look] },
     each("counts", [0, -1, 1, 2, 3, -2_147_483_648], (count) => check(topic(count)), { topics }),
-    // Kafka takes seconds for them.
-    each("far too many", [10_003, 2_147_483_647], (count) => check(topic(count)), {
+    // One version only, because Kafka takes seconds to respond.
+    each("far too many partitions", [10_003, 2_147_483_647], (count) => check(topic(count)), {
       topics,
       versions: [3, 3],
     }),
@@ -67,7 +67,7 @@ export const createPartitionsScenarios: ApiScenarios = {
     ),
     each("names", ["~none", "", "a b", "x".repeat(250)], (name) => check(topic(4, null, name))),
     {
-      name: "several, good ones and bad ones",
+      name: "a mix of valid and invalid topics",
       topics,
       steps: [
         { body: make() },

@@ -1,4 +1,4 @@
-// Delegation tokens as the admin makes, renews, ends and sees them.
+// Creating, renewing, expiring and describing delegation tokens as admin.
 
 import type { ApiScenarios, Body, Step } from "../scenario.ts";
 import { each, kept } from "../scenario.ts";
@@ -14,7 +14,7 @@ const made: Step = {
 };
 const unknown = new Uint8Array(64);
 
-/** What becomes of a token, asked for by its code. */
+/** Creates a token, then renews or expires it by its HMAC with various periods. */
 const changes = (field: string): readonly Step[] => [
   made,
   ...[2 * HOUR, 999 * HOUR, 1, 0].map((period): Step => {
@@ -32,13 +32,13 @@ const owners = (...names: readonly string[]): Body => ({
 });
 
 export const tokenScenarios: readonly ApiScenarios[] = [
-  // While there are no others.
+  // Runs first, while there are no other tokens.
   {
     api: "DescribeDelegationToken",
     world,
     scenarios: [
       {
-        name: "of owners",
+        name: "by owner",
         steps: [
           { ...made, body: { ...made.body, ownerPrincipalType: "User", ownerPrincipalName: "~a" } },
           ...[{ owners: null }, owners(), owners("~a"), owners("nobody"), owners("alice")].map(
@@ -61,7 +61,7 @@ export const tokenScenarios: readonly ApiScenarios[] = [
         maxLifetimeMs: -1,
       })),
       each(
-        "for others",
+        "other owners",
         [
           ["User", "alice"],
           ["Group", "alice"],
@@ -80,11 +80,11 @@ export const tokenScenarios: readonly ApiScenarios[] = [
   {
     api: "RenewDelegationToken",
     world,
-    scenarios: [{ name: "for a while", steps: changes("renewPeriodMs") }],
+    scenarios: [{ name: "renewal periods", steps: changes("renewPeriodMs") }],
   },
   {
     api: "ExpireDelegationToken",
     world,
-    scenarios: [{ name: "after a while", steps: changes("expiryTimePeriodMs") }],
+    scenarios: [{ name: "expiry periods", steps: changes("expiryTimePeriodMs") }],
   },
 ];

@@ -1,5 +1,5 @@
-// DescribeClientQuotas and AlterClientQuotas: what is set, found and removed, and what is refused. Each scenario has
-// names of its own, and leaves no default behind.
+// DescribeClientQuotas and AlterClientQuotas: valid and invalid requests. Each scenario uses its
+// own names and removes any defaults that it sets.
 
 import type { ApiScenarios, Body, Scenario, Step } from "../scenario.ts";
 
@@ -43,7 +43,10 @@ const ofUser = describe([["user", EXACT, "~u"]]);
 const rates = { producer_byte_rate: 1e9, consumer_byte_rate: 2e9 };
 const noRates = { producer_byte_rate: null, consumer_byte_rate: null };
 
-/** Of a client that may make one partition in two seconds, and begins with eight: it is refused, or has to pause. */
+/**
+ * A client limited to one partition every two seconds creates eight. Later requests are rejected or
+ * throttled.
+ */
 function changesOfTopics(version: number): Scenario {
   const clientId = `limited ${version}`;
   const topic = (name: string, numPartitions: number) => ({
@@ -57,7 +60,7 @@ function changesOfTopics(version: number): Scenario {
     },
   });
   return {
-    name: `beyond a quota, version ${version}`,
+    name: `over the quota, version ${version}`,
     versions: [version, version],
     steps: [
       set({ "client-id": clientId }, { controller_mutation_rate: 0.5 }),
@@ -82,7 +85,7 @@ export const clientQuotaScenarios: readonly ApiScenarios[] = [
     api: "AlterClientQuotas",
     scenarios: [
       {
-        name: "of users and clients",
+        name: "users and clients",
         steps: [
           set({ user: "~u" }, rates),
           set({ user: "~u", "client-id": "~c" }, { request_percentage: 1234.5 }),
@@ -103,7 +106,7 @@ export const clientQuotaScenarios: readonly ApiScenarios[] = [
         ],
       },
       {
-        name: "of addresses",
+        name: "IP addresses",
         steps: [
           set({ ip: "10.1.2.3" }, { connection_creation_rate: 100 }),
           set({ ip: "fd00::1" }, { connection_creation_rate: 200 }),
@@ -114,7 +117,7 @@ export const clientQuotaScenarios: readonly ApiScenarios[] = [
         ],
       },
       {
-        name: "that are defaults",
+        name: "defaults",
         steps: [
           set({ user: null }, rates),
           set({ user: "~u", "client-id": null }, rates),
@@ -125,7 +128,7 @@ export const clientQuotaScenarios: readonly ApiScenarios[] = [
         ],
       },
       {
-        name: "for what is no entity",
+        name: "invalid entities",
         steps: [
           {},
           { user: "" },
@@ -137,7 +140,7 @@ export const clientQuotaScenarios: readonly ApiScenarios[] = [
         ].map((entity) => set(entity as unknown as Entity, rates)),
       },
       {
-        name: "that are no quotas",
+        name: "invalid quotas",
         steps: [
           ...[0, -1, 0.5, 1e300, 1e18].map((value) =>
             set({ user: "~u" }, { producer_byte_rate: value }),
@@ -156,7 +159,7 @@ export const clientQuotaScenarios: readonly ApiScenarios[] = [
         ],
       },
       {
-        name: "named twice",
+        name: "duplicate entities and keys",
         steps: [
           alter(entry({ user: "~u" }, rates), entry({ user: "~u" }, { request_percentage: 50 })),
           ofUser,
@@ -175,7 +178,7 @@ export const clientQuotaScenarios: readonly ApiScenarios[] = [
         ],
       },
       {
-        name: "some good, some not, and none",
+        name: "mixed, empty and validateOnly requests",
         steps: [
           alter(entry({ user: "~u" }, rates), entry({ user: "~v" }, { nonsense: 1 })),
           ofUser,

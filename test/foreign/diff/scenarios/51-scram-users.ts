@@ -1,4 +1,4 @@
-// SCRAM credentials: what is made, seen and removed, and what is refused.
+// SCRAM credentials: valid and invalid requests to alter and describe them.
 
 import type { ApiScenarios, Body, Step } from "../scenario.ts";
 
@@ -31,7 +31,7 @@ export const scramScenarios: readonly ApiScenarios[] = [
     api: "AlterUserScramCredentials",
     scenarios: [
       {
-        name: "made, changed and removed",
+        name: "create, change and delete",
         steps: [
           set({}, { name: "~b", mechanism: 2, saltedPassword: new Uint8Array(64) }),
           set({ iterations: 8192 }),
@@ -44,7 +44,7 @@ export const scramScenarios: readonly ApiScenarios[] = [
         ],
       },
       {
-        name: "that cannot be",
+        name: "invalid credentials",
         steps: [
           ...[0, 3, -1].flatMap((mechanism) => [set({ mechanism }), remove({ mechanism })]),
           ...[0, 4095, 16_384, 16_385, -1].map((iterations) => set({ iterations })),
@@ -63,7 +63,7 @@ export const scramScenarios: readonly ApiScenarios[] = [
     api: "DescribeUserScramCredentials",
     scenarios: [
       {
-        name: "of some",
+        name: "selected users",
         steps: [
           set({}, { name: "~b" }),
           describe("~a"),

@@ -1,4 +1,4 @@
-// DescribeQuorum, AddRaftVoter, RemoveRaftVoter: of one node, which is the whole quorum.
+// DescribeQuorum, AddRaftVoter and RemoveRaftVoter on a single-node quorum.
 
 import type { ApiScenarios, Body, Step } from "../scenario.ts";
 import { each, kept, one, unknownId, zeroId } from "../scenario.ts";
@@ -13,7 +13,7 @@ const quorum = { topics: [partitionsOf(metadata)] };
 export const describeQuorumScenarios: ApiScenarios = {
   api: "DescribeQuorum",
   scenarios: [
-    one("as it is", quorum),
+    one("the metadata partition", quorum),
     one("nothing", { topics: [] }),
     one("no partition", { topics: [partitionsOf(metadata, [])] }),
     each("other partitions", [[1], [-1], [0, 1], [0, 0]], (partitions) => ({
@@ -42,7 +42,7 @@ const listeners = [{ name: "CONTROLLER", host: "127.0.0.1", port: 1 }];
 const voter = { voterId: 99, voterDirectoryId: unknownId };
 const added = { clusterId: null, timeoutMs: 1_000, ...voter, listeners };
 
-/** Each change alone, and what the quorum is afterwards: as it was. */
+/** Sends each invalid change, then describes the quorum, which must be unchanged. */
 const refused = (name: string, bodies: readonly Body[]) => ({
   name,
   steps: [
@@ -55,29 +55,29 @@ const refused = (name: string, bodies: readonly Body[]) => ({
 export const addRaftVoterScenarios: ApiScenarios = {
   api: "AddRaftVoter",
   scenarios: [
-    refused("of another cluster", [
+    refused("a wrong cluster id", [
       { ...added, clusterId: unknownId },
       { ...added, clusterId: "" },
     ]),
-    refused("one that votes already", [
+    refused("an existing voter", [
       { ...added, voterId: 1 },
       { ...added, voterId: 1, voterDirectoryId: zeroId },
     ]),
-    refused("no such voter can be", [
+    refused("invalid voter ids", [
       { ...added, voterId: -1 },
       { ...added, voterId: -2 },
       { ...added, voterDirectoryId: zeroId },
     ]),
     refused("no listeners", [{ ...added, listeners: [] }]),
-    // From here on a change waits for its voter to come, and until it is given up there is no other.
-    // A listener without a host is not among them: it ends Kafka's controller.
-    refused("one that nobody can reach", [
+    // From here on, each change waits for its voter and blocks other changes until it times out. A
+    // listener without a host isn't tested, because it crashes Kafka's controller.
+    refused("an unreachable voter", [
       added,
       { ...added, clusterId: kept("cluster") },
       { ...added, listeners: [...listeners, ...listeners] },
       { ...added, listeners: [{ name: "CONTROLLER", host: "127.0.0.1", port: 0 }] },
     ]),
-    refused("a listener of another name", [
+    refused("a listener with another name", [
       { ...added, listeners: [{ name: "PLAINTEXT", host: "127.0.0.1", port: 1 }] },
     ]),
   ],
@@ -86,16 +86,16 @@ export const addRaftVoterScenarios: ApiScenarios = {
 export const removeRaftVoterScenarios: ApiScenarios = {
   api: "RemoveRaftVoter",
   scenarios: [
-    refused("of another cluster", [
+    refused("a wrong cluster id", [
       { clusterId: unknownId, ...voter },
       { clusterId: "", ...voter },
     ]),
-    refused("one that does not vote", [
+    refused("a node that isn't a voter", [
       { clusterId: null, ...voter },
       { clusterId: kept("cluster"), ...voter },
       { clusterId: null, voterId: -1, voterDirectoryId: zeroId },
     ]),
-    refused("the last one by a wrong disk", [
+    refused("the last voter, with a wrong directory id", [
       { clusterId: null, voterId: 1, voterDirectoryId: unknownId },
       { clusterId: null, voterId: 1, voterDirectoryId: zeroId },
     ]),

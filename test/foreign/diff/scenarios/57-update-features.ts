@@ -1,4 +1,4 @@
-// UpdateFeatures, ElectLeaders, UnregisterBroker: of one broker, which leads all there is.
+// UpdateFeatures, ElectLeaders and UnregisterBroker on a single broker.
 
 import type { ApiScenarios, Step } from "../scenario.ts";
 import { one } from "../scenario.ts";
@@ -20,7 +20,7 @@ export const updateFeaturesScenarios: ApiScenarios = {
   api: "UpdateFeatures",
   scenarios: [
     {
-      name: "down and up",
+      name: "downgrade and upgrade",
       steps: [
         { body: updates(["group.version", 0, 2]) },
         finalized,
@@ -30,21 +30,21 @@ export const updateFeaturesScenarios: ApiScenarios = {
       ],
     },
     {
-      name: "only checked",
+      name: "validateOnly",
       versions: [1, 2],
       steps: [{ body: { ...updates(["group.version", 0, 3]), validateOnly: true } }, finalized],
     },
     one("nothing", updates()),
-    one("down without a word", updates(["group.version", 0, 1]), { versions: [1, 2] }),
-    one("up with the wrong word", updates(["group.version", 2, 2])),
-    one("below nothing", updates(["group.version", -1, 2])),
+    one("a downgrade with the upgrade type", updates(["group.version", 0, 1]), { versions: [1, 2] }),
+    one("an upgrade with the downgrade type", updates(["group.version", 2, 2])),
+    one("a negative level", updates(["group.version", -1, 2])),
     one("too high", updates(["metadata.version", 99, 1])),
     one("too low", updates(["metadata.version", 7, 2])),
-    one("too low, unsafely", updates(["metadata.version", 7, 3]), { versions: [1, 2] }),
+    one("too low, with an unsafe downgrade", updates(["metadata.version", 7, 3]), { versions: [1, 2] }),
     one("unknown", updates(["no.version", 1, 1])),
-    one("one good, one bad", updates(["group.version", 0, 2], ["no.version", 1, 1])),
-    one("of no kind", updates(["group.version", 1, 0]), { versions: [1, 2] }),
-    one("of an unknown kind", updates(["group.version", 1, 9]), { versions: [1, 2] }),
+    one("one valid and one invalid update", updates(["group.version", 0, 2], ["no.version", 1, 1])),
+    one("upgrade type 0", updates(["group.version", 1, 0]), { versions: [1, 2] }),
+    one("an unknown upgrade type", updates(["group.version", 1, 9]), { versions: [1, 2] }),
   ],
 };
 
@@ -73,5 +73,5 @@ export const electLeadersScenarios: ApiScenarios = {
 
 export const unregisterBrokerScenarios: ApiScenarios = {
   api: "UnregisterBroker",
-  scenarios: [one("unknown", { brokerId: 77 }), one("no number", { brokerId: -1 })],
+  scenarios: [one("unknown", { brokerId: 77 }), one("a negative id", { brokerId: -1 })],
 };

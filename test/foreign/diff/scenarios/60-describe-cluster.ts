@@ -7,7 +7,7 @@ import { each, one } from "../scenario.ts";
 export const describeClusterScenarios: ApiScenarios = {
   api: "DescribeCluster",
   scenarios: [
-    one("as it is", {}),
+    one("defaults", {}),
     one("authorized operations", { includeClusterAuthorizedOperations: true }),
     each("endpoints", [0, 1, 2, 3, -1, 127], (endpointType) => ({ endpointType }), {
       versions: [1, 2],

@@ -1,4 +1,4 @@
-// ConsumerGroupHeartbeat and ConsumerGroupDescribe: groups that the broker assigns (KIP-848).
+// ConsumerGroupHeartbeat and ConsumerGroupDescribe: groups with broker-side assignment (KIP-848).
 
 import type { ApiScenarios, Body, Scenario, Step } from "../scenario.ts";
 import { kept } from "../scenario.ts";
@@ -9,7 +9,7 @@ const topics = { a: { partitions: 2 } };
 
 const beat = (body: Body): Step => ({ api: BEAT, body: { groupId: "~g", ...body } });
 
-/** The first heartbeat of a member that has chosen its id itself. */
+/** The first heartbeat of a member that generates its own id. */
 const coming = (memberId: string, more: Body = {}): Body => ({
   memberId,
   memberEpoch: 0,
@@ -29,7 +29,7 @@ const ALONE = "AAAAAAAAAAAAAAAAAAAAAQ";
 
 const heartbeats: readonly Scenario[] = [
   {
-    name: "a member comes, stays and goes",
+    name: "a member joins, heartbeats and leaves",
     topics,
     steps: [
       join(ALONE),
@@ -45,7 +45,7 @@ const heartbeats: readonly Scenario[] = [
     ],
   },
   {
-    name: "an id from the broker",
+    name: "a broker-assigned member id",
     topics,
     versions: [0, 0],
     steps: [
@@ -54,7 +54,7 @@ const heartbeats: readonly Scenario[] = [
     ],
   },
   {
-    name: "what is no heartbeat",
+    name: "invalid requests",
     topics,
     steps: [
       join(ALONE, { groupId: "" }),
@@ -87,7 +87,7 @@ const heartbeats: readonly Scenario[] = [
     ],
   },
   {
-    name: "patterns of topics",
+    name: "regex subscriptions",
     topics,
     versions: [1, 1],
     steps: [
@@ -111,7 +111,7 @@ const heartbeats: readonly Scenario[] = [
     ],
   },
   {
-    name: "topics that are not there",
+    name: "unknown topics",
     topics,
     steps: [
       join(ALONE, { subscribedTopicNames: ["~none"] }),
@@ -120,7 +120,7 @@ const heartbeats: readonly Scenario[] = [
     ],
   },
   {
-    name: "the other protocol",
+    name: "mixed with the classic protocol",
     topics,
     steps: [
       ...stable(),
@@ -156,7 +156,7 @@ const heartbeats: readonly Scenario[] = [
 
 const describing: readonly Scenario[] = [
   {
-    name: "groups there are and there are not",
+    name: "known and unknown groups",
     topics,
     steps: [
       describe,

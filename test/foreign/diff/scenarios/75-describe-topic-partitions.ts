@@ -1,4 +1,4 @@
-// DescribeTopicPartitions: pages of it.
+// DescribeTopicPartitions and its pagination.
 
 import type { ApiScenarios, Body } from "../scenario.ts";
 import { each } from "../scenario.ts";
@@ -54,7 +54,7 @@ export const describeTopicPartitionsScenarios: ApiScenarios = {
       },
     ),
     each(
-      "cursors at topics that are not asked for",
+      "cursors at topics that weren't requested",
       [1, 5],
       (responsePartitionLimit) => ({
         ...named("~b", "~c"),
@@ -66,7 +66,7 @@ export const describeTopicPartitionsScenarios: ApiScenarios = {
       },
     ),
     {
-      name: "limits and topics that are not there",
+      name: "limits and unknown topics",
       topics,
       steps: [1, 2, 3, 4].map((responsePartitionLimit) => ({
         body: { ...named("~a", "~aa", "~b", "~none"), responsePartitionLimit },

@@ -1,5 +1,5 @@
-// All scenarios, in the order they are run: a topic that one side alone has made would show in what
-// comes later.
+// All scenarios, in run order. Order matters: a topic that only one broker created would show up in
+// later responses.
 
 import type { ApiScenarios } from "../scenario.ts";
 import { produceScenarios } from "./00-produce.ts";

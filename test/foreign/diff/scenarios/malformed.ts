@@ -1,9 +1,9 @@
-// The same faults in every API: bodies too short and too long, and headers for another version.
+// Sends every API request bodies that are too short or too long.
 
 import type { ApiScenarios, Body } from "../scenario.ts";
 import { handlers } from "../../../../src/actors/front-door/handlers/index.ts";
 
-/** Empty of all content, but one that is answered. */
+/** The smallest body that still gets a response. */
 const bodyOf = (api: string): Body => {
   if (api === "Produce") return { acks: 1 };
   if (api === "DescribeAcls") {
@@ -18,7 +18,7 @@ export const malformed: readonly ApiScenarios[] = handlers
     api: name,
     scenarios: [
       {
-        name: "bodies of another length",
+        name: "bodies of the wrong length",
         steps: [
           { body: bodyOf(name) },
           { body: bodyOf(name), tail: "00", connection: "a" },

@@ -1,4 +1,4 @@
-// Produce: topics and partitions, there or not.
+// Produce: known and unknown topics and partitions.
 
 import { crcAt } from "../../../../../protocol/src/kafka/record-batch.ts";
 import { batch, broken, set32 } from "../../batches.ts";
@@ -8,7 +8,7 @@ import { of, look } from "./steps.ts";
 
 export const addressed: readonly Scenario[] = [
   {
-    name: "topics and partitions that are not there",
+    name: "unknown topics and partitions",
     topics: { a: { partitions: 2 } },
     steps: [
       { body: of(batch(), { topic: "none" }) },
@@ -29,7 +29,7 @@ export const addressed: readonly Scenario[] = [
     ],
   },
   {
-    name: "ids that are no topic's",
+    name: "unknown topic ids",
     versions: [13, 13],
     steps: [unknownId, zeroId].map((topicId) => ({
       body: {
@@ -40,7 +40,7 @@ export const addressed: readonly Scenario[] = [
     })),
   },
   {
-    name: "names that no topic has",
+    name: "invalid and internal topic names",
     versions: [3, 12],
     steps: ["", ".", "a b", "x".repeat(250), "__consumer_offsets"].map((name) => ({
       body: {
@@ -51,7 +51,7 @@ export const addressed: readonly Scenario[] = [
     })),
   },
   {
-    name: "several topics and partitions, good ones and bad ones",
+    name: "a mix of valid and invalid partitions",
     topics: { a: { partitions: 3 }, b: {} },
     steps: [
       {
@@ -86,7 +86,7 @@ export const addressed: readonly Scenario[] = [
     ],
   },
   {
-    name: "a partition twice",
+    name: "a duplicate partition",
     topics: { a: {} },
     steps: [
       {

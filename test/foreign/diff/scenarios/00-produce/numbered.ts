@@ -1,4 +1,4 @@
-// Produce: what a producer with an id is answered; duplicates, gaps, old epochs, transactions.
+// Produce with a producer id: duplicates, sequence gaps, stale epochs and transactions.
 
 import {
   baseSequenceAt,
@@ -21,7 +21,7 @@ export const idempotent: readonly Scenario[] = [
     numbered(7_000, 0, 6),
     numbered(7_000, 0, 7, [{ value: "one" }, { value: "two" }]),
   ]),
-  sending("a first sequence that is not 0", [
+  sending("a nonzero first sequence", [
     numbered(7_001, 0, 5),
     numbered(7_001, 0, 0),
     numbered(7_001, 0, 8),
@@ -34,7 +34,7 @@ export const idempotent: readonly Scenario[] = [
     numbered(7_002, 3, 3),
     numbered(7_002, 32_767, 0),
   ]),
-  sending("more than five batches back", [
+  sending("a duplicate from more than five batches back", [
     ...[0, 1, 2, 3, 4, 5].map((sequence) => numbered(7_003, 0, sequence, [{ value: "v" }])),
     ...[0, 1, 5].map((sequence) => numbered(7_003, 0, sequence, [{ value: "v" }])),
   ]),
@@ -43,7 +43,7 @@ export const idempotent: readonly Scenario[] = [
     numbered(7_004, 0, 1),
     numbered(7_004, 0, 2_147_483_646),
   ]),
-  sending("ids without sequences", [
+  sending("incomplete producer fields", [
     changed(set32(baseSequenceAt, 0)),
     changed(set16(producerEpochAt, 0)),
     changed(set64(producerIdAt, 5n)),

@@ -1,4 +1,4 @@
-// Produce: batches that are refused, and with which code.
+// Produce: rejected batches and their error codes.
 
 import {
   attributesAt,
@@ -15,15 +15,15 @@ import type { Scenario } from "../../scenario.ts";
 import { sending, withConfigs } from "./steps.ts";
 
 export const bad: readonly Scenario[] = [
-  // Kafka gives no answer at all, so one version is enough.
-  sending("no records", [null], { versions: [9, 9] }),
+  // Kafka never responds, so one version is enough.
+  sending("null records", [null], { versions: [9, 9] }),
   sending("no batch", [new Uint8Array(0), new Uint8Array(7), new Uint8Array(61)]),
-  sending("more than a batch", [
+  sending("two batches, or part of one", [
     joined(batch(), batch()),
     batch().subarray(0, 60),
     batch().subarray(0, 80),
   ]),
-  sending("a batch and bytes behind it", [
+  sending("trailing bytes after a batch", [
     joined(batch(), batch().subarray(0, 30)),
     joined(batch(), new Uint8Array(5)),
   ]),
@@ -49,7 +49,7 @@ export const bad: readonly Scenario[] = [
     "last offsets",
     [0, 1, 3, -1, 2_147_483_647].map((delta) => changed(set32(lastOffsetDeltaAt, delta))),
   ),
-  sending("counts and last offsets that lie alike", [
+  sending("counts and last offsets that are consistent but wrong", [
     changed((bytes) => {
       set32(recordCountAt, 5)(bytes);
       set32(lastOffsetDeltaAt, 4)(bytes);
@@ -70,7 +70,7 @@ export const bad: readonly Scenario[] = [
     changed(set8(recordsAt + 4, 0x7e)),
     changed(set8(recordsAt + 1, 0xff)),
   ]),
-  sending("offsets within a batch that are not in order", [
+  sending("out-of-order offsets within a batch", [
     changed(set8(recordsAt + 3, 0x02)),
     changed(set8(recordsAt + 3, 0x01)),
   ]),
@@ -81,7 +81,7 @@ export const bad: readonly Scenario[] = [
     changed(set16(attributesAt, 0x80)),
     changed(set16(attributesAt, 0x7f00)),
   ]),
-  sending("a codec that the records are not in", [
+  sending("records that don't match their codec", [
     changed(set16(attributesAt, 1)),
     changed(set16(attributesAt, 2)),
     changed(set16(attributesAt, 3)),
@@ -89,12 +89,12 @@ export const bad: readonly Scenario[] = [
     changed(set16(attributesAt, 6)),
     changed(set16(attributesAt, 7)),
   ]),
-  sending("zstd that is none", [changed(set16(attributesAt, 4))], { versions: [7, 13] }),
-  sending("times too late", [
+  sending("invalid zstd data", [changed(set16(attributesAt, 4))], { versions: [7, 13] }),
+  sending("timestamps too far in the future", [
     batch([{ value: "v", at: 4_000_000_000_000 }]),
     changed(set64(baseTimestampAt, 4_000_000_000_000n)),
   ]),
-  sending("a record too large", [batch([{ value: "v".repeat(1_100_000) }])], {
+  sending("an oversized record", [batch([{ value: "v".repeat(1_100_000) }])], {
     versions: [9, 13],
   }),
   sending(

@@ -1,4 +1,4 @@
-// What the scenarios of Produce are made of.
+// Building blocks for the Produce scenarios.
 
 import type { Body, Scenario, Step } from "../../scenario.ts";
 
@@ -11,7 +11,7 @@ export function of(records: Uint8Array | null, more: More = {}): Body {
   return { acks, timeoutMs: 10_000, transactionalId, topicData };
 }
 
-/** What has come of it all. */
+/** Fetches the log to see what was written. */
 export const look: Step = {
   api: "Fetch",
   body: {

@@ -1,4 +1,4 @@
-// Produce: what is accepted, as it came or as the topic is set.
+// Produce: accepted batches, with default and custom topic configs.
 
 import {
   attributesAt,
@@ -30,7 +30,7 @@ export const good: readonly Scenario[] = [
     batch(three, { compression: "lz4" }),
   ]),
   sending("zstd", [batch(three, { compression: "zstd" })]),
-  sending("a header that leaves things to the broker", [
+  sending("header fields that the broker overwrites", [
     changed(set64(maxTimestampAt, -1n)),
     changed(set64(maxTimestampAt, 5n)),
     changed(set64(baseOffsetAt, 77n)),
@@ -65,7 +65,7 @@ export const configured: readonly Scenario[] = [
     withConfigs({ "cleanup.policy": "compact" }),
   ),
   sending(
-    "a topic that stamps records itself",
+    "a topic with LogAppendTime",
     [
       batch(),
       changed(set16(attributesAt, 0x08)),
@@ -76,7 +76,7 @@ export const configured: readonly Scenario[] = [
     withConfigs({ "message.timestamp.type": "LogAppendTime" }),
   ),
   sending(
-    "a topic that takes records of the present alone",
+    "a topic with timestamp limits",
     [
       batch(),
       batch([{ value: "old" }, { value: "new", at: 4_000_000_000_000 }]),
@@ -89,13 +89,13 @@ export const configured: readonly Scenario[] = [
   ),
   ...["uncompressed", "gzip", "snappy", "lz4", "zstd"].map((codec) =>
     sending(
-      `a topic that is ${codec}`,
+      `a topic with compression.type=${codec}`,
       [batch(), batch(three, { compression: "lz4" }), batch([{}])],
       { versions: [9, 13], ...withConfigs({ "compression.type": codec }) },
     ),
   ),
   sending(
-    "a topic that wants more replicas than there are",
+    "min.insync.replicas above the replica count",
     [batch()],
     withConfigs({ "min.insync.replicas": "2" }),
   ),

@@ -1,5 +1,5 @@
-// What the scenarios of groups are made of: members that join, sync and go. Each has a connection of
-// its own name, under which its id is kept as well.
+// Building blocks for the group scenarios: members that join, sync and leave. A member's name also
+// names its connection and its kept member id.
 
 import type { Body, Kept, Scenario, Step } from "../../scenario.ts";
 import { kept } from "../../scenario.ts";
@@ -25,7 +25,7 @@ export function joining(memberId: string | Kept, more: Body = {}): Body {
   };
 }
 
-/** Generations are kept under the group's own name: all members are of the same one. */
+/** All members are in the same generation, so it's kept under one name. */
 export const generation = (plus = 0): Kept => kept("generation", plus);
 
 export const first = (who: string, more: Body = {}, api = "JoinGroup"): Step => ({
@@ -78,7 +78,7 @@ export function stable(who = "a", more: Body = {}): readonly Step[] {
   return [first(who, more), again(who, more), syncing(who, [who])];
 }
 
-/** `other` joins the member `who`, and both get their assignments. */
+/** `other` joins the group of `who`, and both get their assignments. */
 export function joinedBy(other: string, who = "a"): readonly Step[] {
   return [
     first(other),
@@ -92,7 +92,9 @@ export function joinedBy(other: string, who = "a"): readonly Step[] {
   ];
 }
 
-/** The same where the first request to join waits for the others (before version 4). */
+/**
+ * Like `joinedBy`, for versions before 4, where the first JoinGroup already waits for the group.
+ */
 export function joinedAtOnceBy(other: string, who = "a"): readonly Step[] {
   return [
     { ...first(other), isDeferred: true },
@@ -107,7 +109,7 @@ export function joinedAtOnceBy(other: string, who = "a"): readonly Step[] {
 
 export const describeGroup: Step = { api: "DescribeGroups", body: { groups: ["~g"] } };
 
-/** Of nobody, as tools do it. */
+/** Commits without a member id, as admin tools do. */
 export function committing(offset: number, more: Body = {}): Step {
   const partitions = [{ partitionIndex: 0, committedOffset: offset, committedMetadata: "m" }];
   return {
@@ -116,13 +118,13 @@ export function committing(offset: number, more: Body = {}): Step {
   };
 }
 
-/** By name and by id, whatever the version looks at. */
+/** Fetches all of the group's offsets. */
 export const lookAtOffsets: Step = {
   api: "OffsetFetch",
   body: { groups: [{ groupId: "~g", topics: null }] },
 };
 
-/** Steps of the suite's own API, in the suite's version. */
+/** Makes steps of the suite's own API run with the suite's version. */
 export function own(steps: readonly Step[], api: string): readonly Step[] {
   return steps.map((step) => {
     if (step.api !== api) return step;
