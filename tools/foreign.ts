@@ -1,4 +1,4 @@
-// Runs all third-party client suites in sequence and prints a summary.
+// Runs the third-party client runners one after another, then prints which of them passed.
 //
 //   node tools/foreign.ts [--against kafka] [--only kcat,franz-go]
 

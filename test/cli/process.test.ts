@@ -42,7 +42,7 @@ describe("gofka start", () => {
     await client.createTopic("t");
     const garbage = await RawConnection.open(address);
     garbage.send(Buffer.from("GET / HTTP/1.1\r\n\r\n"));
-    assert.equal(await garbage.hear(30_000), "closed");
+    assert.equal(await garbage.receive(30_000), "closed");
     await node.heard(/HTTP/);
     await stop(node);
     assert.match(node.stdout, /^Gofka \d+\.\d+\.\d+ ready at 127\.0\.0\.1:\d+\n$/);
@@ -68,7 +68,7 @@ describe("gofka start", () => {
     for (let round = 0; round < 3; round++) {
       const garbage = await RawConnection.open(address);
       garbage.send(Buffer.from("GET / HTTP/1.1\r\n\r\n"));
-      assert.equal(await garbage.hear(30_000), "closed");
+      assert.equal(await garbage.receive(30_000), "closed");
     }
     using client = new TestClient(address);
     await client.createTopic("t");

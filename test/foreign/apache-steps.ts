@@ -4,7 +4,7 @@
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import type { Broker } from "../../bench/broker.ts";
-import { figures, sortedLogDirs } from "./apache-answers.ts";
+import { figures, sortedLogDirs } from "./apache-output.ts";
 import { scratch } from "./harness.ts";
 import type { Step } from "./side-by-side.ts";
 
@@ -87,7 +87,9 @@ const making: readonly Step[] = [
   topics("list", ["--list"], { expect: /placed/, anyOrder: true }),
   topics("more partitions", ["--alter", ...ofTopic, "--partitions", "5"]),
   topics("fewer partitions", ["--alter", ...ofTopic, "--partitions", "2"], { expect: /5/ }),
-  topics("describe after adding partitions", ["--describe", ...ofTopic], { expect: /PartitionCount: 5/ }),
+  topics("describe after adding partitions", ["--describe", ...ofTopic], {
+    expect: /PartitionCount: 5/,
+  }),
 ];
 
 const keys = (...names: readonly string[]): RegExp =>
@@ -153,7 +155,9 @@ const configuring: readonly Step[] = [
     "--delete-config",
     "retention.ms,cleanup.policy",
   ]),
-  configs("describe the remaining overrides", [...configOfTopic, "--describe"], { expect: /2000000/ }),
+  configs("describe the remaining overrides", [...configOfTopic, "--describe"], {
+    expect: /2000000/,
+  }),
   configs("a bad value", [...configOfTopic, "--alter", "--add-config", "retention.ms=-7"], {
     expect: /-7/,
   }),
@@ -303,9 +307,13 @@ const removing: readonly Step[] = [
     words: (broker) => [...server(broker), "--offset-json-file", oneDeletion(3)],
     expect: /low_watermark: 3/,
   },
-  offsets("earliest after deleting records", ["--topic-partitions", "one:0", "--time", "earliest"], {
-    expect: /one:0:3/,
-  }),
+  offsets(
+    "earliest after deleting records",
+    ["--topic-partitions", "one:0", "--time", "earliest"],
+    {
+      expect: /one:0:3/,
+    },
+  ),
   {
     name: "DeleteRecordsCommand past the end",
     main: `${tools}.DeleteRecordsCommand`,

@@ -187,7 +187,11 @@ const cases: readonly BatchCase[] = [
     errors: [ErrorCode.NONE],
   },
   { name: "records in two gzip members", records: inTwoParts("gzip"), errors: [ErrorCode.NONE] },
-  { name: "an empty records field", records: new Uint8Array(0), errors: [ErrorCode.INVALID_RECORD] },
+  {
+    name: "an empty records field",
+    records: new Uint8Array(0),
+    errors: [ErrorCode.INVALID_RECORD],
+  },
   { name: "seven bytes", records: new Uint8Array(7), errors: [ErrorCode.INVALID_RECORD] },
   {
     name: "a batch above max.message.bytes",

@@ -27,88 +27,92 @@ function framed(body: Uint8Array): Uint8Array {
 type WireCase = {
   readonly name: string;
   readonly send: Uint8Array;
-  readonly hears: "closed" | "answer" | "either";
+  readonly expected: "closed" | "answer" | "either";
 };
 
 /** A Metadata request, version 1, up to its array of topics. */
 const metadataHead = "000300010000000500027261";
 
 const wireCases: readonly WireCase[] = [
-  { name: "a frame of 2 GiB", send: bytes("7fffffff00120000"), hears: "closed" },
-  { name: "a frame just above the limit", send: bytes("0640000100120000"), hears: "closed" },
-  { name: "a frame of length -1", send: bytes("ffffffff"), hears: "closed" },
-  { name: "a frame of length -2^31", send: bytes("80000000"), hears: "closed" },
-  { name: "a frame of length 0", send: bytes("00000000"), hears: "closed" },
-  { name: "a frame of length 3", send: bytes("00000003001200"), hears: "closed" },
-  { name: "a truncated header", send: framed(bytes("0012000000")), hears: "closed" },
-  { name: "garbage", send: Uint8Array.from(randomBytes(4_096)).fill(0xfe, 0, 1), hears: "closed" },
+  { name: "a frame of 2 GiB", send: bytes("7fffffff00120000"), expected: "closed" },
+  { name: "a frame just above the limit", send: bytes("0640000100120000"), expected: "closed" },
+  { name: "a frame of length -1", send: bytes("ffffffff"), expected: "closed" },
+  { name: "a frame of length -2^31", send: bytes("80000000"), expected: "closed" },
+  { name: "a frame of length 0", send: bytes("00000000"), expected: "closed" },
+  { name: "a frame of length 3", send: bytes("00000003001200"), expected: "closed" },
+  { name: "a truncated header", send: framed(bytes("0012000000")), expected: "closed" },
+  {
+    name: "garbage",
+    send: Uint8Array.from(randomBytes(4_096)).fill(0xfe, 0, 1),
+    expected: "closed",
+  },
   {
     name: "HTTP",
     send: text("GET / HTTP/1.1\r\nHost: localhost:9092\r\nAccept: */*\r\n\r\n"),
-    hears: "closed",
+    expected: "closed",
   },
   {
     name: "a TLS hello",
     send: Uint8Array.from(Buffer.concat([bytes("1603010200010001fc0303"), randomBytes(508)])),
-    hears: "closed",
+    expected: "closed",
   },
-  { name: "an unknown API", send: framed(bytes("03e700000000000100027261")), hears: "closed" },
-  { name: "API -1", send: framed(bytes("ffff00000000000100027261")), hears: "closed" },
+  { name: "an unknown API", send: framed(bytes("03e700000000000100027261")), expected: "closed" },
+  { name: "API -1", send: framed(bytes("ffff00000000000100027261")), expected: "closed" },
   {
     name: "an unknown version",
     send: framed(bytes("000303e70000000100027261")),
-    hears: "closed",
+    expected: "closed",
   },
   {
     name: "an unknown version of ApiVersions",
     send: framed(bytes("001203e7000000010002726100")),
-    hears: "answer",
+    expected: "answer",
   },
   {
     name: "a client id longer than the frame",
     send: framed(bytes("0003000100000005750072")),
-    hears: "closed",
+    expected: "closed",
   },
-  { name: "a truncated body", send: framed(bytes(`${metadataHead}0000`)), hears: "closed" },
+  { name: "a truncated body", send: framed(bytes(`${metadataHead}0000`)), expected: "closed" },
   {
     name: "an array of length 2^31-1",
     send: framed(bytes(`${metadataHead}7fffffff`)),
-    hears: "closed",
+    expected: "closed",
   },
   {
     // Kafka treats any negative length as null.
     name: "an array of length -2",
     send: framed(bytes(`${metadataHead}fffffffe`)),
-    hears: "either",
+    expected: "either",
   },
   {
     name: "a string of length -7",
     send: framed(bytes(`${metadataHead}00000001fff9`)),
-    hears: "closed",
+    expected: "closed",
   },
   {
     name: "an unterminated varint",
     send: framed(bytes("000300090000000500027261ffffffffffffffffffff")),
-    hears: "closed",
+    expected: "closed",
   },
   {
     name: "a compact array of length 2^32-1",
     send: framed(bytes("00030009000000050002726100ffffffff0f")),
-    hears: "closed",
+    expected: "closed",
   },
 ];
 
 async function wire(checks: Checks, bootstrap: string): Promise<void> {
   const healthy = await RawConnection.open(bootstrap);
-  for (const { name, send, hears } of wireCases) {
+  for (const { name, send, expected } of wireCases) {
     await checks.check(name, async () => {
       const connection = await RawConnection.open(bootstrap);
       connection.send(send);
-      const heard = await connection.hear();
+      const received = await connection.receive();
       connection.end();
-      const kind = typeof heard === "string" ? heard : "answer";
-      if (hears === "either") assert.notEqual(kind, "silence");
-      else assert.equal(kind, hears);
+      const kind = typeof received === "string" ? received : "answer";
+      if (expected === "either") assert.notEqual(kind, "silence");
+      else assert.equal(kind, expected);
       await isHealthy(healthy);
     });
   }
@@ -119,7 +123,7 @@ async function wire(checks: Checks, bootstrap: string): Promise<void> {
       connection.send(Uint8Array.of(byte));
       await new Promise((resolve) => setTimeout(resolve, 2));
     }
-    assert.equal(typeof (await connection.hear()), "object");
+    assert.equal(typeof (await connection.receive()), "object");
     connection.end();
   });
   await checks.check("answers 1,000 pipelined requests in order", async () => {
@@ -129,9 +133,9 @@ async function wire(checks: Checks, bootstrap: string): Promise<void> {
     );
     connection.send(Uint8Array.from(Buffer.concat(frames)));
     for (let number = 1; number <= frames.length; number++) {
-      const heard = await connection.hear();
-      assert.ok(typeof heard !== "string", `${String(heard)} after ${number - 1} responses`);
-      assert.equal(Buffer.from(heard).readInt32BE(0), number);
+      const received = await connection.receive();
+      assert.ok(typeof received !== "string", `${String(received)} after ${number - 1} responses`);
+      assert.equal(Buffer.from(received).readInt32BE(0), number);
     }
     connection.end();
   });
@@ -145,7 +149,7 @@ async function silence(checks: Checks, bootstrap: string): Promise<void> {
     connection.send(bytes("000003e800000009"));
     const other = await RawConnection.open(bootstrap);
     await isHealthy(other);
-    assert.equal(await connection.hear(15_000), "closed");
+    assert.equal(await connection.receive(15_000), "closed");
     other.end();
   });
 }

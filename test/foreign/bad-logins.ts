@@ -22,7 +22,7 @@ import { keyPem, makeIdentity } from "../../src/cli/secure/certificates.ts";
 import { credentialOf, saltedPassword } from "../../protocol/src/sasl/scram-keys.ts";
 import { base64Of } from "../../protocol/src/base/base64.ts";
 import { Checks, must } from "./harness.ts";
-import type { Guessed } from "./logins/guesses.ts";
+import type { Guessed } from "./logins/wrong-passwords.ts";
 import { isHealthy, RawConnection } from "./raw-connection.ts";
 
 const HALF_OPEN = 10_000;
@@ -119,7 +119,7 @@ async function halfOpen(
 /** Sends wrong passwords for 10 seconds, at most 1,000 per second. */
 async function guesses(broker: Broker, { plain, login }: Ports): Promise<string> {
   const before = broker.usage();
-  const script = join(import.meta.dirname, "logins/guesses.ts");
+  const script = join(import.meta.dirname, "logins/wrong-passwords.ts");
   const words = [login, GUESSING_SECONDS, GUESSES_PER_SECOND].map(String);
   const guessing = must(process.execPath, [script, ...words]);
   const [taken, said] = await Promise.all([watch(plain, guessing), guessing]);
@@ -186,7 +186,10 @@ try {
     halfOpen(broker, ports, ports.tls, first, count);
   await check("10,000 silent connections to a TLS listener", tls(nothing));
   await check("10,000 truncated handshakes", tls(hello.subarray(0, 100)));
-  await check("2,000 handshakes that send ClientHello twice", tls(Buffer.concat([hello, hello]), 2_000));
+  await check(
+    "2,000 handshakes that send ClientHello twice",
+    tls(Buffer.concat([hello, hello]), 2_000),
+  );
   await check("10,000 connections that never log in", () =>
     halfOpen(broker, ports, ports.login, nothing),
   );

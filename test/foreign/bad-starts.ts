@@ -131,7 +131,10 @@ async function damage(): Promise<void> {
       .split("\n")
       .filter((line) => line.includes("damaged-0"));
     await again.stop();
-    assert.ok(told.length > 0, `the output doesn't mention damaged-0:\n${again.output().slice(-2_000)}`);
+    assert.ok(
+      told.length > 0,
+      `the output doesn't mention damaged-0:\n${again.output().slice(-2_000)}`,
+    );
     return told[0]!.slice(0, 200);
   });
   await checks.check("a segment ends in the middle of a batch", async () => {

@@ -9,7 +9,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { parseArgs } from "node:util";
 import type { KafkaConsumer, KafkaProducer } from "../../clients/node/src/index.ts";
 import { Kafka } from "../../clients/node/src/index.ts";
-import { NODES, ThreeNodes } from "./cluster/three.ts";
+import { NODES, ThreeNodes } from "./cluster/three-nodes.ts";
 import { Checks, whichBroker } from "./harness.ts";
 
 const { values: given } = parseArgs({
@@ -130,9 +130,7 @@ try {
   isOver = true;
   await sending;
   if (isWell) {
-    await checks.check("no send failed", async () =>
-      assert.deepEqual(refused.slice(0, 5), []),
-    );
+    await checks.check("no send failed", async () => assert.deepEqual(refused.slice(0, 5), []));
     await checks.check("each message was stored exactly once", async () =>
       isWhole(await countsOf("numbers", total), total),
     );

@@ -75,22 +75,25 @@ await against(async (checks, bootstrap) => {
   const missing = "refused GROUP_ID_NOT_FOUND";
 
   await checks.check("returns GROUP_ID_NOT_FOUND for an unknown group", async () => {
-    const [group] = (await admin.describeGroups(["nobody's"])).groups;
+    const [group] = (await admin.describeGroups(["unknown"])).groups;
     assert.equal(`${group!.error?.kind} ${group!.error?.code}`, missing);
-    assert.equal(await refusals(admin.deleteGroups(["nobody's"])), missing);
+    assert.equal(await refusals(admin.deleteGroups(["unknown"])), missing);
   });
 
   if (whichBroker() === "gofka") {
-    await checks.check("rejects share group offset calls that the broker doesn't support", async () => {
-      const offsets = [{ topic: TOPIC, partition: 0, offset: 0 }];
-      for (const asked of [
-        admin.describeShareOffsets("share"),
-        admin.setShareOffsets("share", offsets),
-        admin.deleteShareOffsets("share", [TOPIC]),
-      ]) {
-        await assert.rejects(asked, /the broker does not serve \w+ShareGroupOffsets/);
-      }
-    });
+    await checks.check(
+      "rejects share group offset calls that the broker doesn't support",
+      async () => {
+        const offsets = [{ topic: TOPIC, partition: 0, offset: 0 }];
+        for (const asked of [
+          admin.describeShareOffsets("share"),
+          admin.setShareOffsets("share", offsets),
+          admin.deleteShareOffsets("share", [TOPIC]),
+        ]) {
+          await assert.rejects(asked, /the broker does not serve \w+ShareGroupOffsets/);
+        }
+      },
+    );
     return;
   }
 

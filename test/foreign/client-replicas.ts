@@ -7,7 +7,7 @@
 import assert from "node:assert/strict";
 import { setTimeout as sleep } from "node:timers/promises";
 import { Kafka } from "../../clients/node/src/index.ts";
-import { ThreeNodes } from "./cluster/three.ts";
+import { ThreeNodes } from "./cluster/three-nodes.ts";
 import { Checks, whichBroker } from "./harness.ts";
 
 const WITHIN_MS = 60_000;
@@ -86,15 +86,18 @@ try {
     await isRead("2c", "3d");
     assert.deepEqual([read.length, warnings], [4, []]);
   });
-  await checks.check("rewinds when the new leader lacks records that were already read", async () => {
-    await cluster.kill(LEADER);
-    await cluster.start(FOLLOWER);
-    await send("C", "D", "E");
-    await isRead("2C", "3D", "4E");
-    assert.equal(read.length, 7, read.join());
-    assert.match(warnings.join(), /seen-0 .* offset 4: continuing at offset 2$/);
-    return warnings.join();
-  });
+  await checks.check(
+    "rewinds when the new leader lacks records that were already read",
+    async () => {
+      await cluster.kill(LEADER);
+      await cluster.start(FOLLOWER);
+      await send("C", "D", "E");
+      await isRead("2C", "3D", "4E");
+      assert.equal(read.length, 7, read.join());
+      assert.match(warnings.join(), /seen-0 .* offset 4: continuing at offset 2$/);
+      return warnings.join();
+    },
+  );
 } finally {
   await cluster.stopAll();
 }

@@ -7,7 +7,7 @@ import assert from "node:assert/strict";
 import { ClientError, Kafka, kafkaOptionsFrom } from "../../clients/node/src/index.ts";
 import { until } from "../support/kafka-client.ts";
 import { against } from "./harness.ts";
-import { adminProperties, loggingIn, tokenProperties } from "./logged-in.ts";
+import { adminProperties, loggingIn, tokenProperties } from "./sasl-settings.ts";
 
 const HOUR_MS = 3_600_000;
 

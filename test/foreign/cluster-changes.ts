@@ -20,7 +20,7 @@ import {
   RemoveRaftVoterResponse,
 } from "../../protocol/src/kafka/messages/81-remove-raft-voter.ts";
 import { Administrators, NodeClient } from "./cluster/administrators.ts";
-import { NODES, ThreeNodes } from "./cluster/three.ts";
+import { NODES, ThreeNodes } from "./cluster/three-nodes.ts";
 import { Checks, scratch, whichBroker } from "./harness.ts";
 import { until } from "./cluster/until.ts";
 
@@ -120,7 +120,9 @@ try {
     return `${acked} acked, ${read} read`;
   });
   await checks.check("every acknowledged topic exists", async () => {
-    const { topics } = await until("the node returns metadata", WITHIN_MS, () => clients[0]!.metadata());
+    const { topics } = await until("the node returns metadata", WITHIN_MS, () =>
+      clients[0]!.metadata(),
+    );
     administrators.verify(topics);
     return `${administrators.acknowledged} acknowledged, ${administrators.unknown} unacknowledged`;
   });

@@ -13,7 +13,7 @@ import { load } from "../../bench/load.ts";
 import { replicas } from "./cluster/replica-steps.ts";
 import type { Step } from "./cluster/steps.ts";
 import { after, before, tools } from "./cluster/steps.ts";
-import { NODES, ThreeNodes } from "./cluster/three.ts";
+import { NODES, ThreeNodes } from "./cluster/three-nodes.ts";
 import type { Which } from "./harness.ts";
 import { Checks, must } from "./harness.ts";
 import { differences, java } from "./side-by-side.ts";
@@ -88,15 +88,18 @@ async function spreadOf(cluster: ThreeNodes, at: number): Promise<string> {
 }
 
 async function spread(cluster: ThreeNodes): Promise<void> {
-  await checks.check(`${cluster.which}: every node reports twelve evenly spread partitions`, async () => {
-    const create = ["--create", "--topic", TOPIC, "--partitions", String(PARTITIONS)];
-    const words = ["--bootstrap-server", cluster.node(0).bootstrap, ...create];
-    const { code, stdout, stderr } = await java(`${tools}.TopicCommand`, words);
-    assert.equal(code, 0, stdout + stderr);
-    await load("await", cluster.node(0).bootstrap, { topic: TOPIC });
-    for (let at = 0; at < NODES; at++) assert.equal(await spreadOf(cluster, at), "4/4/4");
-    return "4/4/4";
-  });
+  await checks.check(
+    `${cluster.which}: every node reports twelve evenly spread partitions`,
+    async () => {
+      const create = ["--create", "--topic", TOPIC, "--partitions", String(PARTITIONS)];
+      const words = ["--bootstrap-server", cluster.node(0).bootstrap, ...create];
+      const { code, stdout, stderr } = await java(`${tools}.TopicCommand`, words);
+      assert.equal(code, 0, stdout + stderr);
+      await load("await", cluster.node(0).bootstrap, { topic: TOPIC });
+      for (let at = 0; at < NODES; at++) assert.equal(await spreadOf(cluster, at), "4/4/4");
+      return "4/4/4";
+    },
+  );
 }
 
 const RECORDS = 6_000;

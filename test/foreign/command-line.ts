@@ -42,7 +42,10 @@ const afterReading: readonly Step[] = [
   {
     line: "groups explain billing",
     except: [
-      [/rebalances?$|^ +\S|^$|only available from Gofka/, "only Gofka records the causes of rebalances"],
+      [
+        /rebalances?$|^ +\S|^$|only available from Gofka/,
+        "only Gofka records the causes of rebalances",
+      ],
     ],
   },
   { line: "groups delete billing --offsets orders:0 --yes" },
@@ -54,7 +57,10 @@ const evening: readonly Step[] = [
   {
     line: "cluster info",
     except: [
-      [/^software|^ +1 +HOST:PORT/, "the software and the internal topics' partition counts differ"],
+      [
+        /^software|^ +1 +HOST:PORT/,
+        "the software and the internal topics' partition counts differ",
+      ],
     ],
   },
   { line: "cluster configs log.retention.ms log.retention.hours log.segment.bytes" },
@@ -72,7 +78,10 @@ const evening: readonly Step[] = [
   { line: "partitions elect payments" },
   { line: "partitions reassign payments --brokers 1" },
   { line: "partitions moves" },
-  { line: "log-dirs payments", except: [[/^(?:free|total|bytes) /, "disk usage changes constantly"]] },
+  {
+    line: "log-dirs payments",
+    except: [[/^(?:free|total|bytes) /, "disk usage changes constantly"]],
+  },
   { line: "transactions list" },
   { line: "transactions describe nix" },
   { line: "transactions find-hanging" },

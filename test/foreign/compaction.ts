@@ -147,7 +147,7 @@ async function committing(broker: Broker): Promise<string> {
       connection.send(connection.frameOf(OffsetCommitRequest, 8, bodyOf(at)));
     }
     for (let at = from; at < from + IN_FLIGHT; at++) {
-      assert.ok(typeof (await connection.hear(20_000)) !== "string");
+      assert.ok(typeof (await connection.receive(20_000)) !== "string");
     }
   }
   assert.equal(errorOf(await commit(commits)), 0);

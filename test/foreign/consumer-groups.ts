@@ -1,11 +1,11 @@
 // Tests consumer groups with kafkajs, node-rdkafka and Apache's VerifiableConsumer. The last two
 // use both group protocols, and one group mixes the protocols. Two members share six partitions, a
-// third joins, one is killed and one leaves (groups/story.ts).
+// third joins, one is killed and one leaves (groups/scenario.ts).
 //
 //   node test/foreign/consumer-groups.ts [--against gofka|kafka] [--client WORD]
 
 import { parseArgs } from "node:util";
-import { groupStory } from "./groups/story.ts";
+import { groupScenario } from "./groups/scenario.ts";
 import { readerKinds } from "./groups/readers.ts";
 import { against, freshName } from "./harness.ts";
 import { compileRdkafka } from "./rdkafka-library.ts";
@@ -16,15 +16,19 @@ await against(
   async (checks, bootstrap) => {
     const { VerifiableConsumer: classic } = readerKinds;
     const consumer = readerKinds["VerifiableConsumer, group.protocol=consumer"];
-    const stories = {
+    const scenarios = {
       ...Object.fromEntries(Object.entries(readerKinds).map(([name, kind]) => [name, [kind]])),
       // The group switches protocols when the third member joins, and back when it leaves.
-      "VerifiableConsumer, one of three members uses the consumer protocol": [classic!, classic!, consumer!],
+      "VerifiableConsumer, one of three members uses the consumer protocol": [
+        classic!,
+        classic!,
+        consumer!,
+      ],
     };
-    for (const [name, kinds] of Object.entries(stories)) {
+    for (const [name, kinds] of Object.entries(scenarios)) {
       if (typeof given.client === "string" && !name.includes(given.client)) continue;
       if (name.includes("rdkafka")) compileRdkafka();
-      await checks.check(name, () => groupStory(kinds, bootstrap, freshName("story")));
+      await checks.check(name, () => groupScenario(kinds, bootstrap, freshName("story")));
     }
   },
   {

@@ -100,8 +100,12 @@ const begun: readonly Step[] = [
   configs("set a group's session timeout", set("consumer.session.timeout.ms=50000")),
   configs("describe a group's configs", [...ofConfig, "--describe"], { expect: /50000/ }),
   configs("a value below the minimum", set("consumer.session.timeout.ms=1"), { expect: /greater/ }),
-  configs("a value above the maximum", set("consumer.heartbeat.interval.ms=60000"), { expect: /less/ }),
-  configs("a value that isn't a number", set("consumer.session.timeout.ms=soon"), { expect: /Not a number/ }),
+  configs("a value above the maximum", set("consumer.heartbeat.interval.ms=60000"), {
+    expect: /less/,
+  }),
+  configs("a value that isn't a number", set("consumer.session.timeout.ms=soon"), {
+    expect: /Not a number/,
+  }),
   configs("an unknown key", set("session.timeout.ms=50000"), { expect: /Unknown/ }),
   configs("delete the override", [
     ...[...ofConfig, "--alter", "--delete-config", "consumer.session.timeout.ms"],

@@ -14,7 +14,7 @@ import { GroupReader } from "../support/failover/group-reader.ts";
 import { ownWriter } from "../support/failover/own-writer.ts";
 import type { FailingNode } from "../support/failover/story.ts";
 import { FailoverStory, killed, paused } from "../support/failover/story.ts";
-import { NODES, ThreeNodes } from "./cluster/three.ts";
+import { NODES, ThreeNodes } from "./cluster/three-nodes.ts";
 import { until } from "./cluster/until.ts";
 import { kafkajsReader, kcatReader } from "./failover/readers.ts";
 import { franzGoWriter, kafkajsWriter, kcatWriter, pythonWriter } from "./failover/writers.ts";
@@ -82,15 +82,20 @@ try {
     if (!isWell) break;
   }
   let counts: readonly number[] = [];
-  await checks.check("every record is stored once, in order, and read by Gofka's consumers", async () => {
-    counts = await story.verify(client);
-    return writers.map(({ name }, at) => `${name} ${counts[at]}`).join(", ");
-  });
+  await checks.check(
+    "every record is stored once, in order, and read by Gofka's consumers",
+    async () => {
+      counts = await story.verify(client);
+      return writers.map(({ name }, at) => `${name} ${counts[at]}`).join(", ");
+    },
+  );
   for (const reader of readers) {
     await checks.check(`the ${reader.name} group missed no records`, async () => {
       const isThrough = (): true | undefined =>
         reader.places.every((place, at) => place === counts[at]) || undefined;
-      await until(`${reader.name} has read all records`, READ_WITHIN_MS, isThrough).catch(() => undefined);
+      await until(`${reader.name} has read all records`, READ_WITHIN_MS, isThrough).catch(
+        () => undefined,
+      );
       assert.deepEqual(reader.wrong, []);
       assert.deepEqual(reader.places, counts);
     });

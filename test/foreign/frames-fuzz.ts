@@ -112,12 +112,12 @@ async function flood(
     while (left-- > 0) {
       const frame = Buffer.from(frames[below(frames.length)]!);
       connection.send(mutations[below(mutations.length)]!(frame));
-      const heard = await connection.hear(250);
-      if (typeof heard !== "string") {
+      const received = await connection.receive(250);
+      if (typeof received !== "string") {
         counts.answered++;
         continue;
       }
-      if (heard === "closed") counts.closed++;
+      if (received === "closed") counts.closed++;
       else counts.silent++;
       connection.end();
       connection = await RawConnection.open(bootstrap);

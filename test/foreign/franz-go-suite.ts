@@ -5,8 +5,8 @@
 //   node test/foreign/franz-go-suite.ts [--against gofka|kafka] [--replicas 3]
 
 import { parseArgs } from "node:util";
-import { ThreeNodes } from "./cluster/three.ts";
-import { ended, goTest } from "./franz-go-tests.ts";
+import { ThreeNodes } from "./cluster/three-nodes.ts";
+import { ended, goTest } from "./go-test.ts";
 import { against, Checks, whichBroker } from "./harness.ts";
 
 const { values: given } = parseArgs({

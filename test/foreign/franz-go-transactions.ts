@@ -4,7 +4,7 @@
 //
 //   node test/foreign/franz-go-transactions.ts [--against gofka|kafka]
 
-import { ended, goTest } from "./franz-go-tests.ts";
+import { ended, goTest } from "./go-test.ts";
 import { against } from "./harness.ts";
 
 await against(

@@ -150,7 +150,9 @@ const resetting: readonly Step[] = [
   reset("from a file, dry run", ["--from-file", plan(), "--dry-run"], { expect: /group-topic/ }),
   groups("describe: dry runs change nothing", ["--describe", "--group", "g1"]),
   reset("by a shift", ["--shift-by", "-3", "--execute"]),
-  groups("describe the lag after the shift", ["--describe", "--group", "g1"], { expect: /group-topic/ }),
+  groups("describe the lag after the shift", ["--describe", "--group", "g1"], {
+    expect: /group-topic/,
+  }),
   reset("from a file", ["--from-file", plan(), "--execute"], { expect: / 3\b/ }),
   reset("to a time", ["--to-datetime", "2020-01-01T00:00:00.000", "--execute"]),
   consoleConsumer(
@@ -203,7 +205,9 @@ const removing: readonly Step[] = [
   groups("delete-offsets", ["--delete-offsets", "--group", "g1", "--topic", `${topic}:0,1`], {
     expect: /Successful/,
   }),
-  groups("describe the remaining offsets", ["--describe", "--group", "g1"], { expect: /group-topic/ }),
+  groups("describe the remaining offsets", ["--describe", "--group", "g1"], {
+    expect: /group-topic/,
+  }),
   groups("delete-offsets for a missing topic", [
     ...["--delete-offsets", "--group", "g1", "--topic", "absent"],
   ]),

@@ -44,7 +44,8 @@ async function startReaders(broker: Broker): Promise<readonly ChildProcess[]> {
     const [fetched] = await admin.fetchOffsets({ groupId: liveGroup, topics: [liveTopic] });
     const total = fetched!.partitions.reduce((sum, { offset }) => sum + Number(offset), 0);
     if (total >= 30) break;
-    if (performance.now() > deadline) throw new Error(`${broker.name}: the offsets weren't committed in time`);
+    if (performance.now() > deadline)
+      throw new Error(`${broker.name}: the offsets weren't committed in time`);
   }
   await admin.disconnect();
   return readers;

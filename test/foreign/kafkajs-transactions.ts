@@ -6,7 +6,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import type { Producer } from "kafkajs";
 import { Kafka, logLevel } from "kafkajs";
 import { against, freshName } from "./harness.ts";
-import { committedValues } from "./transaction-steps.ts";
+import { committedValues } from "./committed-values.ts";
 
 /**
  * Retries on CONCURRENT_TRANSACTIONS, which kafkajs doesn't. Kafka returns it until the previous
@@ -62,23 +62,26 @@ await against(async (checks, bootstrap) => {
     assert.deepEqual(await committedValues(bootstrap, topic), ["a", "b"]);
   });
 
-  await checks.check("a new producer fences the old one with the same transactional id", async () => {
-    const topic = await topicOf();
-    const older = await connect(topic);
-    const open = await older.transaction();
-    await open.send({ topic, messages: [{ value: "zombie" }] });
-    const newer = await connect(topic);
-    const transaction = await newer.transaction();
-    await transaction.send({ topic, messages: [{ value: "new" }] });
-    await transaction.commit();
-    const { type } = await open.commit().then(
-      () => ({ type: "committed" }),
-      (error: Error & { type?: string }) => ({ type: error.type ?? error.message }),
-    );
-    assert.match(type, /PRODUCER_FENCED|INVALID_PRODUCER_EPOCH/);
-    assert.deepEqual(await committedValues(bootstrap, topic), ["new"]);
-    return type;
-  });
+  await checks.check(
+    "a new producer fences the old one with the same transactional id",
+    async () => {
+      const topic = await topicOf();
+      const older = await connect(topic);
+      const open = await older.transaction();
+      await open.send({ topic, messages: [{ value: "zombie" }] });
+      const newer = await connect(topic);
+      const transaction = await newer.transaction();
+      await transaction.send({ topic, messages: [{ value: "new" }] });
+      await transaction.commit();
+      const { type } = await open.commit().then(
+        () => ({ type: "committed" }),
+        (error: Error & { type?: string }) => ({ type: error.type ?? error.message }),
+      );
+      assert.match(type, /PRODUCER_FENCED|INVALID_PRODUCER_EPOCH/);
+      assert.deepEqual(await committedValues(bootstrap, topic), ["new"]);
+      return type;
+    },
+  );
 
   await checks.check("group offsets commit and abort with the transaction", async () => {
     const topic = await topicOf();

@@ -7,9 +7,9 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { parseArgs } from "node:util";
 import { Administrators, NodeClient } from "./cluster/administrators.ts";
-import { NODES, ThreeNodes } from "./cluster/three.ts";
+import { NODES, ThreeNodes } from "./cluster/three-nodes.ts";
 import { until } from "./cluster/until.ts";
-import { Ways } from "./cluster/ways.ts";
+import { Proxies } from "./cluster/proxies.ts";
 import { Checks, whichBroker } from "./harness.ts";
 
 const { values: given } = parseArgs({
@@ -26,10 +26,10 @@ type Fault = {
   readonly bring: (at: number) => Promise<() => Promise<void>>;
 };
 
-function faultsOf(cluster: ThreeNodes, ways: Ways): readonly Fault[] {
+function faultsOf(cluster: ThreeNodes, proxies: Proxies): readonly Fault[] {
   const cut = (direction: "from" | "to") => async (at: number) => {
-    ways.cut(at, direction);
-    return async () => ways.mend();
+    proxies.cut(at, direction);
+    return async () => proxies.mend();
   };
   return [
     {
@@ -52,17 +52,17 @@ function faultsOf(cluster: ThreeNodes, ways: Ways): readonly Fault[] {
   ];
 }
 
-class Story {
+class FaultRounds {
   private readonly watchers: readonly NodeClient[];
   private readonly administrators: Administrators;
   private readonly faults: readonly Fault[];
   readonly servedMs = new Map<string, number[]>();
 
-  constructor(cluster: ThreeNodes, ways: Ways, administrators: Administrators) {
+  constructor(cluster: ThreeNodes, proxies: Proxies, administrators: Administrators) {
     this.administrators = administrators;
     this.watchers = cluster.ports.map((port) => new NodeClient(port));
     // Skip the network faults for Kafka, whose connections bypass the proxies.
-    this.faults = faultsOf(cluster, ways).slice(0, cluster.which === "kafka" ? 2 : undefined);
+    this.faults = faultsOf(cluster, proxies).slice(0, cluster.which === "kafka" ? 2 : undefined);
   }
 
   async round(number: number): Promise<void> {
@@ -121,29 +121,31 @@ function figures(values: readonly number[]): string {
 }
 
 const checks = new Checks();
-const ways = await Ways.open();
+const proxies = await Proxies.open();
 const settings = { "broker.session.timeout.ms": "3000", "broker.heartbeat.interval.ms": "300" };
-const wayTo = (node: number, voter: number, port: number): number => ways.to(node, voter, port);
-const cluster = await ThreeNodes.start(whichBroker(), { settings, wayTo });
+const portVia = (node: number, voter: number, port: number): number =>
+  proxies.to(node, voter, port);
+const cluster = await ThreeNodes.start(whichBroker(), { settings, portVia });
 const administrators = new Administrators(cluster.ports);
-const story = new Story(cluster, ways, administrators);
+const faultRounds = new FaultRounds(cluster, proxies, administrators);
 const work = administrators.work();
 try {
   await checks.check(`${rounds} rounds`, async () => {
     for (let number = 0; number < rounds; number++) {
-      await story.round(number);
+      await faultRounds.round(number);
       if (number % 20 === 19) console.log(`      ${number + 1} rounds`);
     }
   });
-  for (const [name, values] of story.servedMs) await checks.check(name, () => figures(values));
+  for (const [name, values] of faultRounds.servedMs)
+    await checks.check(name, () => figures(values));
   administrators.end();
   await work;
   await checks.check("no topic is lost or duplicated, and the history is linearizable", () =>
-    story.verify(),
+    faultRounds.verify(),
   );
 } finally {
   administrators.end();
-  story.close();
+  faultRounds.close();
   await cluster.stopAll();
 }
 checks.finish();

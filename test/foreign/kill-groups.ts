@@ -112,9 +112,13 @@ async function whatIsWrong(): Promise<string> {
   const places = [`committed ${(await committed()).join()}`, `seen ${seen.join()}`];
   await admin.disconnect();
   const logged = broker.output().split("\n").slice(-15);
-  return ["the group stopped committing", ...shown, ...places, ...crashes.slice(-5), ...logged].join(
-    "\n",
-  );
+  return [
+    "the group stopped committing",
+    ...shown,
+    ...places,
+    ...crashes.slice(-5),
+    ...logged,
+  ].join("\n");
 }
 
 let broker = await startBroker(which, { directory, port, settings });

@@ -44,10 +44,13 @@ await withFailoverStory(async (story, client, partitions) => {
   for (const [fault, silencesMs] of Object.entries(story.silencesMs)) {
     console.log(`      ${fault}: ${figures(silencesMs)}`);
   }
-  await checks.check("every acknowledged record is stored once, in order, and consumed", async () => {
-    const counts = await story.verify(client);
-    return `${counts.reduce((sum, count) => sum + count, 0)} records`;
-  });
+  await checks.check(
+    "every acknowledged record is stored once, in order, and consumed",
+    async () => {
+      const counts = await story.verify(client);
+      return `${counts.reduce((sum, count) => sum + count, 0)} records`;
+    },
+  );
 });
 checks.finish();
 process.exit();

@@ -131,19 +131,22 @@ async function opening(): Promise<void> {
   }
   await readAsGroup(kafka.bootstrap, topic);
   await kafka.stop();
-  await checks.check("opens a directory that Kafka wrote and serves identical records", async () => {
-    const options = { directory: kafka.dataDirectory, settings: { "node.id": "1" } };
-    const gofka = await startBroker("gofka", options);
-    try {
-      const verified = await load<Verified>("verify-log", gofka.bootstrap, { topic, ackedLog });
-      await load("fill", gofka.bootstrap, { ...fill, seed: 99 });
-      const more = await load<Verified>("verify-log", gofka.bootstrap, { topic, ackedLog });
-      assert.equal(await committed(gofka.bootstrap, groupId, topic, 0), 17);
-      return `${verified.read} records read, ${more.read - verified.read} appended`;
-    } finally {
-      await gofka.stop();
-    }
-  });
+  await checks.check(
+    "opens a directory that Kafka wrote and serves identical records",
+    async () => {
+      const options = { directory: kafka.dataDirectory, settings: { "node.id": "1" } };
+      const gofka = await startBroker("gofka", options);
+      try {
+        const verified = await load<Verified>("verify-log", gofka.bootstrap, { topic, ackedLog });
+        await load("fill", gofka.bootstrap, { ...fill, seed: 99 });
+        const more = await load<Verified>("verify-log", gofka.bootstrap, { topic, ackedLog });
+        assert.equal(await committed(gofka.bootstrap, groupId, topic, 0), 17);
+        return `${verified.read} records read, ${more.read - verified.read} appended`;
+      } finally {
+        await gofka.stop();
+      }
+    },
+  );
 }
 
 /** Opens a Kafka log with committed, aborted and open transactions. */

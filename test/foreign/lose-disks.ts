@@ -21,7 +21,7 @@ import { GroupReader } from "../support/failover/group-reader.ts";
 import { ownWriter } from "../support/failover/own-writer.ts";
 import type { FailingNode, Fault } from "../support/failover/story.ts";
 import { FailoverStory } from "../support/failover/story.ts";
-import { NODES, ThreeNodes } from "./cluster/three.ts";
+import { NODES, ThreeNodes } from "./cluster/three-nodes.ts";
 import { SmallDisk } from "./disks/small-disk.ts";
 import { Checks, scratch } from "./harness.ts";
 
@@ -213,11 +213,14 @@ try {
   if (!isThrough) {
     for (const node of cluster.running) console.log(node.output().slice(-LOG_CHARACTERS));
   } else
-    await checks.check("every acknowledged record is stored once, in order, and consumed", async () => {
-      await story.verify(client);
-      const { acknowledged, lost, duplicated } = story.tally;
-      return `${acknowledged} acknowledged, ${lost} lost, ${duplicated} duplicated`;
-    });
+    await checks.check(
+      "every acknowledged record is stored once, in order, and consumed",
+      async () => {
+        await story.verify(client);
+        const { acknowledged, lost, duplicated } = story.tally;
+        return `${acknowledged} acknowledged, ${lost} lost, ${duplicated} duplicated`;
+      },
+    );
 } finally {
   await leave();
 }

@@ -103,9 +103,14 @@ async function shareWithJava(
   };
   await send("a");
   const java = first === "Java" ? startJava(bootstrap, group) : undefined;
-  if (java !== undefined) await until("the Java consumer has read the first records", () => java.read.length === PARTITIONS);
+  if (java !== undefined)
+    await until(
+      "the Java consumer has read the first records",
+      () => java.read.length === PARTITIONS,
+    );
   const ours = startOurs(client, group);
-  if (java === undefined) await until("our consumer has read the first records", () => ours.read.length === PARTITIONS);
+  if (java === undefined)
+    await until("our consumer has read the first records", () => ours.read.length === PARTITIONS);
   const other = java ?? startJava(bootstrap, group);
   try {
     await until("each consumer owns half of the partitions", () => ours.owned() === PARTITIONS / 2);

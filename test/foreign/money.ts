@@ -47,7 +47,7 @@ const draw: TransactionDraw = {
 
 type Place = { readonly bootstrap: string; readonly replicas: number };
 
-async function tell(checks: Checks, { bootstrap: servers, replicas }: Place): Promise<void> {
+async function runWorkload(checks: Checks, { bootstrap: servers, replicas }: Place): Promise<void> {
   console.log(JSON.stringify(draw));
   const bootstrap = servers.split(",").map((server) => {
     const [host = "", port = ""] = server.split(":");
@@ -114,14 +114,14 @@ async function failInTurn(nodes: readonly FailingNode[], isOver: () => boolean):
 }
 
 if (given.nodes === "1") {
-  await against((checks, bootstrap) => tell(checks, { bootstrap, replicas: 1 }));
+  await against((checks, bootstrap) => runWorkload(checks, { bootstrap, replicas: 1 }));
 } else {
   const checks = new Checks();
   const config = { "broker.session.timeout.ms": 3_000, "broker.heartbeat.interval.ms": 500 };
   await using cluster = await Gofka.startCluster({ nodes: Number(given.nodes), config });
   const failUntilMs = performance.now() + Number(given.seconds) * 1_000;
   const failing = failInTurn(cluster.nodes, () => performance.now() > failUntilMs);
-  await tell(checks, { bootstrap: cluster.bootstrapServers, replicas: 3 });
+  await runWorkload(checks, { bootstrap: cluster.bootstrapServers, replicas: 3 });
   await failing;
   checks.finish();
 }

@@ -5,7 +5,7 @@ import assert from "node:assert/strict";
 import { setTimeout as sleep } from "node:timers/promises";
 import { against, freshName } from "./harness.ts";
 import { rdkafkaLibrary } from "./rdkafka-library.ts";
-import { committedValues } from "./transaction-steps.ts";
+import { committedValues } from "./committed-values.ts";
 
 /** The parts of node-rdkafka's API that are used here. */
 type Failure = (Error & { readonly code?: number; readonly isFatal?: boolean }) | null | undefined;
@@ -122,14 +122,17 @@ await against(async (checks, bootstrap) => {
     assert.equal(found[0]?.offset, 2);
   });
 
-  await checks.check("a new producer fences the old one with the same transactional id", async () => {
-    await begin(producer, topic, "zombie");
-    const newer = await producerOf(topic);
-    await begin(newer, topic, "c");
-    await commit(newer);
-    await assert.rejects(commit(producer), (failure: Failure) => failure?.isFatal === true);
-    assert.deepEqual(await committedValues(bootstrap, topic), ["a", "b", "c"]);
-  });
+  await checks.check(
+    "a new producer fences the old one with the same transactional id",
+    async () => {
+      await begin(producer, topic, "zombie");
+      const newer = await producerOf(topic);
+      await begin(newer, topic, "c");
+      await commit(newer);
+      await assert.rejects(commit(producer), (failure: Failure) => failure?.isFatal === true);
+      assert.deepEqual(await committedValues(bootstrap, topic), ["a", "b", "c"]);
+    },
+  );
 
   for (const client of clients) await called((done) => client.disconnect(() => done(null)));
   admin.disconnect();

@@ -21,7 +21,7 @@ import { buildLoad, load, loadCommand } from "../../bench/load.ts";
 import { FetchRequest } from "../../protocol/src/kafka/messages/01-fetch.ts";
 import { Checks, scratch } from "./harness.ts";
 import type { Times } from "./overload/probe.ts";
-import { FETCH_VERSION, fetchOf, holdAgainst, probe } from "./overload/probe.ts";
+import { FETCH_VERSION, fetchOf, compareLatencies, probe } from "./overload/probe.ts";
 import { RawConnection } from "./raw-connection.ts";
 
 const { values: given } = parseArgs({
@@ -102,7 +102,7 @@ async function manyProducers(broker: Broker): Promise<void> {
   );
   await checks.check("latencies are back to normal 10 s later", async () => {
     await sleep(10_000);
-    return holdAgainst(quiet!, await probe(bootstrap, topic));
+    return compareLatencies(quiet!, await probe(bootstrap, topic));
   });
 }
 
@@ -123,7 +123,7 @@ async function readersThatDoNotRead(broker: Broker): Promise<void> {
         }
         deaf.push(connection);
       }
-      const said = holdAgainst(quiet, await probe(bootstrap, topic));
+      const said = compareLatencies(quiet, await probe(bootstrap, topic));
       const grown = broker.usage().residentMiB - before;
       for (const connection of deaf) connection.end();
       assert.ok(grown < ANSWERS_MIB, `memory grew by ${grown.toFixed(0)} MiB`);
@@ -147,18 +147,18 @@ async function waitingFetches(broker: Broker): Promise<void> {
       connection.send(connection.frameOf(FetchRequest, FETCH_VERSION, body));
       waiting.push(connection);
     }
-    const said = holdAgainst(quiet, await probe(bootstrap, topic));
+    const said = compareLatencies(quiet, await probe(bootstrap, topic));
     const each = ((broker.usage().residentMiB - before) * 1024) / PARKED;
     await load("produce", bootstrap, { topic: "awaited", recordBytes: 100, records: 1 });
-    const heard = await Promise.all(waiting.map((connection) => connection.hear(30_000)));
+    const received = await Promise.all(waiting.map((connection) => connection.receive(30_000)));
     for (const connection of waiting) connection.end();
-    const unheard = heard.filter((what) => typeof what === "string").length;
-    assert.equal(unheard, 0, `${unheard} fetches got no response when a record arrived`);
+    const unanswered = received.filter((what) => typeof what === "string").length;
+    assert.equal(unanswered, 0, `${unanswered} fetches got no response when a record arrived`);
     return `${said}; ${each.toFixed(1)} KiB each; one record wakes all`;
   });
 }
 
-async function diskThatStandsStill(): Promise<void> {
+async function stalledDisk(): Promise<void> {
   const [library, trigger] = [join(scratch, "stall.so"), join(scratch, "stalled")];
   compileStall(library);
   for (const what of ["syncs", "syncs and writes"]) {
@@ -166,7 +166,7 @@ async function diskThatStandsStill(): Promise<void> {
     const environment = what === "syncs" ? stalls : { ...stalls, STALL_WRITES: "1" };
     const broker = await start(`stalled-node-${what.length}`, {}, environment);
     await checks.check(`${what} stall for 2 s: only produce requests wait`, () =>
-      whileItStandsStill(broker, trigger),
+      whileStalled(broker, trigger),
     );
     await broker.stop();
     await oneOfTwoDisks(what, environment, trigger);
@@ -195,42 +195,45 @@ async function oneOfTwoDisks(
     compiled: given.compiled === true,
   });
   const { bootstrap } = broker;
-  await checks.check(`${what} stall on one of two disks: produce requests to the other continue`, async () => {
-    // The emptiest directory gets the next partition.
-    for (const name of [topic, "held-up"])
-      await load("create", bootstrap, { topic: name, partitions: 1 });
-    const inSecond =
-      existsSync(join(second!, "held-up-0")) && existsSync(join(first!, `${topic}-0`));
-    assert.ok(inSecond, "the topics aren't in the expected directories");
-    const steady = () =>
-      load("rate", bootstrap, { topic, rate: 2_000, recordBytes: 1_000, duration: "2s" });
-    // The first run warms up the JIT.
-    await steady();
-    const quiet = await steady();
-    const small = await probe(bootstrap, topic);
-    writeFileSync(trigger, "");
-    const stalledMs = performance.now();
-    const options = { topic: "held-up", recordBytes: 1_000, records: 20_000 };
-    const producing = load("produce", bootstrap, options).then((result) => ({
-      ...result,
-      tookMs: performance.now() - stalledMs,
-    }));
-    const [meanwhile, said] = [
-      await steady(),
-      holdAgainst(small, await probe(bootstrap, topic, 100)),
-    ];
-    rmSync(trigger);
-    const { failed, tookMs } = await producing;
-    assert.equal(failed + meanwhile.failed, 0);
-    assert.ok(tookMs >= 2_000, `acknowledged after ${tookMs} ms, while syncs were stalled`);
-    const p99 = `produce p99 ${quiet.p99Ms.toFixed(2)} -> ${meanwhile.p99Ms.toFixed(2)} ms`;
-    assert.ok(meanwhile.p99Ms <= Math.max(3 * quiet.p99Ms, 5), p99);
-    return `${p99}, ${said}`;
-  });
+  await checks.check(
+    `${what} stall on one of two disks: produce requests to the other continue`,
+    async () => {
+      // The emptiest directory gets the next partition.
+      for (const name of [topic, "held-up"])
+        await load("create", bootstrap, { topic: name, partitions: 1 });
+      const inSecond =
+        existsSync(join(second!, "held-up-0")) && existsSync(join(first!, `${topic}-0`));
+      assert.ok(inSecond, "the topics aren't in the expected directories");
+      const steady = () =>
+        load("rate", bootstrap, { topic, rate: 2_000, recordBytes: 1_000, duration: "2s" });
+      // The first run warms up the JIT.
+      await steady();
+      const quiet = await steady();
+      const small = await probe(bootstrap, topic);
+      writeFileSync(trigger, "");
+      const stalledMs = performance.now();
+      const options = { topic: "held-up", recordBytes: 1_000, records: 20_000 };
+      const producing = load("produce", bootstrap, options).then((result) => ({
+        ...result,
+        tookMs: performance.now() - stalledMs,
+      }));
+      const [meanwhile, said] = [
+        await steady(),
+        compareLatencies(small, await probe(bootstrap, topic, 100)),
+      ];
+      rmSync(trigger);
+      const { failed, tookMs } = await producing;
+      assert.equal(failed + meanwhile.failed, 0);
+      assert.ok(tookMs >= 2_000, `acknowledged after ${tookMs} ms, while syncs were stalled`);
+      const p99 = `produce p99 ${quiet.p99Ms.toFixed(2)} -> ${meanwhile.p99Ms.toFixed(2)} ms`;
+      assert.ok(meanwhile.p99Ms <= Math.max(3 * quiet.p99Ms, 5), p99);
+      return `${p99}, ${said}`;
+    },
+  );
   await broker.stop();
 }
 
-async function whileItStandsStill(broker: Broker, trigger: string): Promise<string> {
+async function whileStalled(broker: Broker, trigger: string): Promise<string> {
   const { bootstrap } = broker;
   const quiet = await prepare(bootstrap);
   const before = broker.usage().residentMiB;
@@ -241,7 +244,7 @@ async function whileItStandsStill(broker: Broker, trigger: string): Promise<stri
     ...result,
     tookMs: performance.now() - stalledMs,
   }));
-  const said = holdAgainst(quiet, await probe(bootstrap, topic, 200));
+  const said = compareLatencies(quiet, await probe(bootstrap, topic, 200));
   await sleep(Math.max(0, 2_000 - (performance.now() - stalledMs)));
   const grown = broker.usage().residentMiB - before;
   rmSync(trigger);
@@ -287,6 +290,6 @@ if (given.only !== "disks") {
   await waitingFetches(broker);
   await broker.stop();
 }
-await diskThatStandsStill();
+await stalledDisk();
 if (given.only !== "disks") await largeRecords();
 checks.finish();

@@ -11,7 +11,7 @@ import type { Processor } from "../../clients/node/src/transactions/processor.ts
 import { tcpSockets } from "../../src/net/sockets.ts";
 import { realClock } from "../../protocol/src/adapters/clock.ts";
 import { realRandom } from "../../protocol/src/adapters/random.ts";
-import { NODES, ThreeNodes } from "./cluster/three.ts";
+import { NODES, ThreeNodes } from "./cluster/three-nodes.ts";
 import { Checks, whichBroker } from "./harness.ts";
 
 const { values: given } = parseArgs({

@@ -40,8 +40,17 @@ const rates = "producer_byte_rate=1048576,consumer_byte_rate=2097152";
 const steps: readonly Step[] = [
   step("set user quotas", [...add(rates), ...user], /Completed updating/),
   step("set a client quota", [...add("request_percentage=150.5"), ...client], /Completed updating/),
-  step("set a quota for a user and client", [...add("controller_mutation_rate=2.5"), ...user, ...client], /Completed/),
-  step("set the default user quotas", [...add(rates), "--entity-type", "users", "--entity-default"]),
+  step(
+    "set a quota for a user and client",
+    [...add("controller_mutation_rate=2.5"), ...user, ...client],
+    /Completed/,
+  ),
+  step("set the default user quotas", [
+    ...add(rates),
+    "--entity-type",
+    "users",
+    "--entity-default",
+  ]),
   step("set an IP quota", [...add("connection_creation_rate=20"), ...address], /Completed/),
   step("describe the user", ["--describe", ...user], /producer_byte_rate=1048576/),
   step("describe all users", ["--describe", "--entity-type", "users"], /default/),

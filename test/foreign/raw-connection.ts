@@ -17,7 +17,7 @@ import {
 } from "../../protocol/src/kafka/messages/18-api-versions.ts";
 import { Reader } from "../../protocol/src/kafka/wire.ts";
 
-export type Heard = "closed" | "silence" | Uint8Array;
+export type Received = "closed" | "silence" | Uint8Array;
 
 /** Fits a 100 MiB record plus response overhead. */
 const FRAME_BYTES_MAX = 128 * 1024 * 1024;
@@ -59,7 +59,7 @@ export class RawConnection {
   }
 
   /** Returns the next frame, without its length prefix. */
-  async hear(timeoutMs = 5_000): Promise<Heard> {
+  async receive(timeoutMs = 5_000): Promise<Received> {
     const deadlineMs = performance.now() + timeoutMs;
     for (;;) {
       const frame = this.received.shift();
@@ -85,9 +85,9 @@ export class RawConnection {
     body: DraftShape<Q>,
   ): Promise<InferShape<A>> {
     this.send(this.frameOf(api.request, version, body));
-    const heard = await this.hear(10_000);
-    if (typeof heard === "string") throw new Error(`${api.request.name}: ${heard}`);
-    const reader = new Reader(heard);
+    const received = await this.receive(10_000);
+    if (typeof received === "string") throw new Error(`${api.request.name}: ${received}`);
+    const reader = new Reader(received);
     readResponseHeader(reader, api.request.apiKey, version);
     return api.response.at(version).decode(reader);
   }
@@ -106,7 +106,7 @@ export class RawConnection {
     this.socket.pause();
   }
 
-  goOnReading(): void {
+  resumeReading(): void {
     this.socket.resume();
   }
 

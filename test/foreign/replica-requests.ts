@@ -30,7 +30,7 @@ import {
 } from "../../protocol/src/kafka/messages/45-alter-partition-reassignments.ts";
 import { buildBatch } from "../../protocol/src/kafka/record-batch.ts";
 import { isWhole, partitionsAt } from "../support/failover/leader-view.ts";
-import { ThreeNodes } from "./cluster/three.ts";
+import { ThreeNodes } from "./cluster/three-nodes.ts";
 import { until } from "./cluster/until.ts";
 import { Checks, whichBroker } from "./harness.ts";
 import { RawConnection } from "./raw-connection.ts";
@@ -168,7 +168,11 @@ try {
       const body = { timeoutMs: 30_000, topics: [{ name: TOPIC, partitions }] };
       const moved = await (await open(2)).ask(reassignApi, 0, body);
       const answer = moved.responses[0]!.partitions[0]!;
-      assert.equal(answer.errorCode, ErrorCode.INVALID_REPLICA_ASSIGNMENT, "AlterPartitionReassignments");
+      assert.equal(
+        answer.errorCode,
+        ErrorCode.INVALID_REPLICA_ASSIGNMENT,
+        "AlterPartitionReassignments",
+      );
     });
   }
 } finally {

@@ -15,7 +15,7 @@ import {
 import { server, tools } from "./apache-steps.ts";
 import type { Which } from "./harness.ts";
 import { Checks, scratch, startBroker } from "./harness.ts";
-import { adminProperties, loggingIn, openAs, tokenProperties } from "./logged-in.ts";
+import { adminProperties, loggingIn, openAs, tokenProperties } from "./sasl-settings.ts";
 import type { Step } from "./side-by-side.ts";
 import { compare, java } from "./side-by-side.ts";
 

@@ -14,7 +14,7 @@ import { freePort } from "../../bench/broker.ts";
 import { classPath } from "../../bench/peer/kafka.ts";
 import { Prng } from "../../src/base/prng.ts";
 import { Checks, freshName, must, scratch, startBroker, whichBroker } from "./harness.ts";
-import { committedValues } from "./transaction-steps.ts";
+import { committedValues } from "./committed-values.ts";
 
 const { values: given } = parseArgs({
   strict: false,

@@ -51,10 +51,19 @@ const steps: readonly Step[] = [
   step("list by id pattern", ["list", "--transactional-id-pattern", "op.*"], /open.*Ongoing/),
   step("describe a committed transaction", ["describe", "--transactional-id", "committed"]),
   step("describe an open transaction", ["describe", "--transactional-id", "open"], /Ongoing/),
-  step("describe an unknown transactional id", ["describe", "--transactional-id", "absent"], /absent/),
+  step(
+    "describe an unknown transactional id",
+    ["describe", "--transactional-id", "absent"],
+    /absent/,
+  ),
   step("describe producers", ["describe-producers", ...ofPartition], /ProducerId/),
   step("find hanging transactions", ["find-hanging", "--broker-id", "1"]),
-  step("abort at an offset where no transaction starts", ["abort", ...ofPartition, "--start-offset", "0"]),
+  step("abort at an offset where no transaction starts", [
+    "abort",
+    ...ofPartition,
+    "--start-offset",
+    "0",
+  ]),
   step("abort the open transaction", ["abort", ...ofPartition, "--start-offset", "2"]),
   step("describe producers after the abort", ["describe-producers", ...ofPartition], /None/),
 ];

@@ -19,7 +19,7 @@ async function hearInOrder(
   requests: readonly [key: number, version: number][],
 ) {
   for (const [index, [key, version]] of requests.entries()) {
-    const heard = await connection.hear(20_000);
+    const heard = await connection.receive(20_000);
     assert.ok(typeof heard !== "string", `answer ${index + 1}: ${String(heard)}`);
     assert.equal(readResponseHeader(new Reader(heard), key, version), index + 1);
   }
@@ -61,7 +61,7 @@ describe("requests on their way on one connection", () => {
     const other = await RawConnection.open(node.bootstrapServers);
     t.after(() => other.end());
     await isHealthy(other);
-    connection.goOnReading();
+    connection.resumeReading();
     await hearInOrder(
       connection,
       frames.map((_, index) =>

@@ -124,7 +124,7 @@ for (const workers of [2, 3]) {
             forgottenTopicsData: [],
           }),
         );
-        const heard = await connection.hear(50_000);
+        const heard = await connection.receive(50_000);
         connection.end();
         assert.ok(typeof heard !== "string", `${String(heard)} instead of an answer`);
       });

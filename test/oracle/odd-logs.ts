@@ -70,7 +70,7 @@ async function askOnce(connection: RawConnection, index: number, timestamp: bigi
   const partitions = [{ partitionIndex: index, currentLeaderEpoch: -1, timestamp }];
   const body = { replicaId: -1, isolationLevel: 0, topics: [{ name: TOPIC, partitions }] };
   connection.send(connection.frameOf(ListOffsetsRequest, VERSION, body));
-  const heard = await connection.hear(30_000);
+  const heard = await connection.receive(30_000);
   if (typeof heard === "string") throw new Error(`ListOffsets: ${heard}`);
   const reader = new Reader(heard);
   readResponseHeader(reader, ListOffsetsRequest.apiKey, VERSION);

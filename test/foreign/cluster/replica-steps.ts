@@ -7,7 +7,7 @@ import { isWhole, partitionsAt } from "../../support/failover/leader-view.ts";
 import { scratch } from "../harness.ts";
 import type { Step } from "./steps.ts";
 import { step, tools } from "./steps.ts";
-import type { ThreeNodes } from "./three.ts";
+import type { ThreeNodes } from "./three-nodes.ts";
 import { until } from "./until.ts";
 
 const WITHIN_MS = 60_000;

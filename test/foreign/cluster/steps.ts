@@ -2,7 +2,7 @@
 // and unregisters the third node.
 
 import { setTimeout as sleep } from "node:timers/promises";
-import type { ThreeNodes } from "./three.ts";
+import type { ThreeNodes } from "./three-nodes.ts";
 
 export const tools = "org.apache.kafka.tools";
 

@@ -14,7 +14,8 @@ export async function until<T>(
   for (;;) {
     const value = await found();
     if (value !== undefined) return value;
-    if (performance.now() > deadlineMs) throw new Error(`timed out after ${withinMs} ms waiting until ${what}`);
+    if (performance.now() > deadlineMs)
+      throw new Error(`timed out after ${withinMs} ms waiting until ${what}`);
     await sleep(POLL_MS);
   }
 }

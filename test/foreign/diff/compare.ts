@@ -2,7 +2,7 @@
 
 import { isDeepStrictEqual } from "node:util";
 import { Members } from "./normalise.ts";
-import type { Heard } from "./side.ts";
+import type { Outcome } from "./side.ts";
 
 export type Difference = {
   /** For example `topics{~a}.partitions[0].errorCode`. "" means the whole response. */
@@ -13,7 +13,7 @@ export type Difference = {
 
 const absent = "(absent)";
 
-export function differences(kafka: Heard, gofka: Heard): readonly Difference[] {
+export function differences(kafka: Outcome, gofka: Outcome): readonly Difference[] {
   if (kafka.is === "answer" && gofka.is === "answer") return compared(kafka.answer, gofka.answer);
   if (kafka.is === gofka.is) return [];
   return [{ path: "", kafka: `(${kafka.is})`, gofka: `(${gofka.is})` }];

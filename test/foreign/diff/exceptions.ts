@@ -173,7 +173,8 @@ const read: readonly Exception[] = [
   },
   {
     name: "a topic with neither name nor id",
-    reason: "INVALID_TOPIC_EXCEPTION for that topic; Kafka fails the request with UNKNOWN_SERVER_ERROR",
+    reason:
+      "INVALID_TOPIC_EXCEPTION for that topic; Kafka fails the request with UNKNOWN_SERVER_ERROR",
     api: /^Metadata$/,
     scenario: /^by id$/,
     path: /^(brokers\{1\}|clusterId|controllerId|errorCode|topics\{ \(no id\)\}\.errorCode|topics\{\S+-b \(.*\)\})$/,

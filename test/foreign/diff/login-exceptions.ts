@@ -5,8 +5,7 @@ import type { Exception } from "./exceptions.ts";
 export const logins: readonly Exception[] = [
   {
     name: "unknown SCRAM users",
-    reason:
-      "the exchange runs to the end, as for a wrong password; Kafka rejects them immediately",
+    reason: "the exchange runs to the end, as for a wrong password; Kafka rejects them immediately",
     api: /^SaslAuthenticate$/,
     scenario: /^SCRAM$/,
     path: /^(errorCode|errorMessage|authBytes|)$/,

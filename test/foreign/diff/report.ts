@@ -7,7 +7,7 @@ import { exceptionFor, exceptions } from "./exceptions.ts";
 
 type Count = { sent: number; equal: number; named: number; different: number };
 
-type Found = Place & { readonly step: number; readonly difference: Difference };
+type Mismatch = Place & { readonly step: number; readonly difference: Difference };
 
 const shown = (value: unknown): string => {
   const text = JSON.stringify(value, (_, each: unknown) => plain(each)) ?? String(value);
@@ -24,7 +24,7 @@ const anyVersion = /-v\d+-/g;
 
 export class Report {
   readonly #counts = new Map<string, Count>();
-  #found: Found[] = [];
+  #found: Mismatch[] = [];
   isGood = true;
   readonly #used = new Map<Exception, number>();
   /** Number of scenarios that matched only on the second attempt. */
@@ -33,7 +33,7 @@ export class Report {
   add(place: Place, step: number, differences: readonly Difference[]): void {
     const count = this.#countOf(place);
     count.sent++;
-    const found: Found[] = [];
+    const found: Mismatch[] = [];
     for (const difference of differences) {
       const exception = exceptionFor(place, difference);
       if (exception === undefined) found.push({ ...place, step, difference });
@@ -63,7 +63,7 @@ export class Report {
 
   /** Prints each difference once, even if it occurs in several versions. */
   printDifferences(): void {
-    const groups = new Map<string, { first: Found; versions: Set<number> }>();
+    const groups = new Map<string, { first: Mismatch; versions: Set<number> }>();
     for (const found of this.#found) {
       const { api, scenario, step, difference, version } = found;
       const path = difference.path.replaceAll(anyVersion, "-");

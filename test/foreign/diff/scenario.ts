@@ -7,7 +7,7 @@
 //
 // Fields that a version lacks are dropped from its requests, so one body works for all versions.
 
-import { loggingIn } from "../logged-in.ts";
+import { loggingIn } from "../sasl-settings.ts";
 
 /** A request body, or part of one. */
 export type Body = { readonly [field: string]: unknown };
@@ -52,10 +52,10 @@ export type Step = {
   readonly settles?: true;
   /** Compares only the scenario's own topics, groups and transactional ids. */
   readonly ownTopicsOnly?: boolean;
-  /** Doesn't wait for the response. A later `hear` step on the same connection reads it. */
+  /** Doesn't wait for the response. A later `receive` step on the same connection reads it. */
   readonly isDeferred?: boolean;
   /** Sends nothing, and reads the response to this connection's deferred request. */
-  readonly hear?: boolean;
+  readonly receive?: boolean;
 };
 
 export type TopicSpec = {

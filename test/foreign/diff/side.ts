@@ -13,7 +13,7 @@ import {
 } from "../../../protocol/src/kafka/frame.ts";
 import { Reader } from "../../../protocol/src/kafka/wire.ts";
 import { handlers } from "../../../src/actors/front-door/handlers/index.ts";
-import { openAs } from "../logged-in.ts";
+import { openAs } from "../sasl-settings.ts";
 import { RawConnection } from "../raw-connection.ts";
 import type { KeptValue, Names } from "./bodies.ts";
 import { draftOf, topicName } from "./bodies.ts";
@@ -21,7 +21,7 @@ import { normalised } from "./normalise.ts";
 import type { Scenario, Step, TopicSpec } from "./scenario.ts";
 
 /** A normalized response, or what happened instead of one. */
-export type Heard = { readonly is: "answer"; readonly answer: unknown } | { readonly is: Silent };
+export type Outcome = { readonly is: "answer"; readonly answer: unknown } | { readonly is: Silent };
 type Silent = "closed" | "silence" | "nothing" | "undecodable";
 
 const ANSWER_TIMEOUT_MS = 4_000;
@@ -51,7 +51,11 @@ export function versionsOf(name: string): readonly [min: number, max: number] {
   return served.versions;
 }
 
-type Asked = { readonly api: string; readonly version: number; readonly correlationId: number };
+type SentRequest = {
+  readonly api: string;
+  readonly version: number;
+  readonly correlationId: number;
+};
 
 export type Run = {
   readonly api: string;
@@ -70,7 +74,7 @@ export class Side {
   #correlationId = 0;
   readonly #members = new Map<string, string>();
   /** Requests that are waiting for a response, by connection. */
-  readonly #deferred = new Map<string, Asked>();
+  readonly #deferred = new Map<string, SentRequest>();
   /** Names of all topics seen so far. */
   readonly #nameById = new Map<string, string>();
   readonly #connections = new Map<string, RawConnection>();
@@ -127,19 +131,19 @@ export class Side {
     throw new Error(`${this.name} has no coordinators`);
   }
 
-  async play(scenario: Scenario, run: Run): Promise<readonly Heard[]> {
+  async play(scenario: Scenario, run: Run): Promise<readonly Outcome[]> {
     const ids = new Map<string, string>();
     const kept: Map<string, KeptValue> = new Map();
     const names: Names = { stem: run.stem, ids, kept };
     if (run.repeats !== undefined) this.#repeated.push(`${run.repeats}-`);
     await this.#make(scenario.topics ?? {}, names, ids);
     if (run.api === "DescribeTopicPartitions") await this.#learn(ids, names);
-    const heard: Heard[] = [];
+    const outcomes: Outcome[] = [];
     this.#members.clear();
     for (const step of scenario.steps) {
-      const { is, answer, api } = await this.#hear(step, run, names);
+      const { is, answer, api } = await this.#runStep(step, run, names);
       if (is !== "answer") {
-        heard.push({ is });
+        outcomes.push({ is });
         continue;
       }
       for (const [name, field] of Object.entries(step.keep ?? {})) {
@@ -151,14 +155,14 @@ export class Side {
         await sleep(run.repeats === undefined ? SETTLE_MS : SETTLE_MS * 5);
         await this.#learn(ids, names);
       }
-      heard.push({ is, answer: this.#normalised(answer, api, step, names) });
+      outcomes.push({ is, answer: this.#normalised(answer, api, step, names) });
     }
     for (const [name, connection] of this.#connections) {
       if (name === "setup") continue;
       connection.end();
       this.#connections.delete(name);
     }
-    return heard;
+    return outcomes;
   }
 
   async stop(): Promise<void> {
@@ -168,16 +172,16 @@ export class Side {
 
   // ------------------------------------------------------------------ steps
 
-  async #hear(
+  async #runStep(
     step: Step,
     run: Run,
     names: Names,
-  ): Promise<{ is: Heard["is"]; answer?: unknown; api: string }> {
+  ): Promise<{ is: Outcome["is"]; answer?: unknown; api: string }> {
     const on = step.connection ?? "main";
-    const asked = (step.hear === true && this.#deferred.get(on)) || this.#asked(step, run);
-    const { api, version, correlationId } = asked;
+    const sent = (step.receive === true && this.#deferred.get(on)) || this.#nextRequest(step, run);
+    const { api, version, correlationId } = sent;
     const connection = await this.#connection(on);
-    if (step.hear !== true) {
+    if (step.receive !== true) {
       connection.send(
         step.raw === undefined
           ? frameOf(step, api, version, correlationId, names)
@@ -185,12 +189,12 @@ export class Side {
       );
     }
     if (step.isDeferred === true) {
-      this.#deferred.set(on, asked);
+      this.#deferred.set(on, sent);
       await sleep(DEFERRED_MS);
       return { is: "nothing", api };
     }
     if (step.isSilent === true) return { is: await this.#isQuiet(connection), api };
-    const bytes = await connection.hear(ANSWER_TIMEOUT_MS);
+    const bytes = await connection.receive(ANSWER_TIMEOUT_MS);
     if (typeof bytes === "string") {
       // A connection that's stuck on one request won't process the next either.
       connection.end();
@@ -204,7 +208,7 @@ export class Side {
     }
   }
 
-  #asked(step: Step, run: Run): Asked {
+  #nextRequest(step: Step, run: Run): SentRequest {
     const api = step.api ?? run.api;
     const version = step.version ?? (api === run.api ? run.version : versionsOf(api)[1]);
     return { api, version, correlationId: ++this.#correlationId };
@@ -216,7 +220,7 @@ export class Side {
   async #isQuiet(connection: RawConnection): Promise<Silent> {
     const correlationId = ++this.#correlationId;
     connection.send(frameOf({}, "ApiVersions", 0, correlationId, noNames));
-    const bytes = await connection.hear(ANSWER_TIMEOUT_MS);
+    const bytes = await connection.receive(ANSWER_TIMEOUT_MS);
     if (typeof bytes === "string") return bytes;
     return new Reader(bytes).int32() === correlationId ? "nothing" : "undecodable";
   }
@@ -315,7 +319,7 @@ export class Side {
     const [, version] = versionsOf(api);
     const step = { body, connection: "setup" };
     const run = { api, version, stem: "" };
-    const { is, answer } = await this.#hear(step, run, noNames);
+    const { is, answer } = await this.#runStep(step, run, noNames);
     if (is !== "answer") throw new Error(`${this.name}: ${api}: ${is}`);
     return answer as Record<string, unknown>;
   }

@@ -12,7 +12,7 @@ const directory = process.env["GOFKA_LIVE_BYTES_DIR"] ?? ".";
 setFlagsFromString("--expose-gc");
 const collect = runInNewContext("gc") as () => void;
 
-function tell(): void {
+function report(): void {
   // Weakly held objects are only freed by the second collection.
   collect();
   collect();
@@ -23,12 +23,12 @@ function tell(): void {
 }
 
 const channel = new BroadcastChannel("live-bytes");
-channel.onmessage = tell;
+channel.onmessage = report;
 // Node's type declarations lack `unref`.
 (channel as unknown as { unref(): void }).unref();
 if (isMainThread) {
   process.on("SIGUSR2", () => {
-    channel.postMessage("tell");
-    tell();
+    channel.postMessage("report");
+    report();
   });
 }

@@ -4,10 +4,11 @@
 //   node test/foreign/groups/kafkajs-reader.ts BOOTSTRAP TOPIC GROUP
 
 import { Kafka, logLevel } from "kafkajs";
-import type { Told } from "./readers.ts";
+import type { ReaderEvent } from "./readers.ts";
 
 const [bootstrap = "", topic = "", groupId = ""] = process.argv.slice(2);
-const tell = (told: Told): void => void process.stdout.write(`${JSON.stringify(told)}\n`);
+const report = (event: ReaderEvent): void =>
+  void process.stdout.write(`${JSON.stringify(event)}\n`);
 
 const kafka = new Kafka({ clientId: "reader", brokers: [bootstrap], logLevel: logLevel.NOTHING });
 const consumer = kafka.consumer({
@@ -18,7 +19,7 @@ const consumer = kafka.consumer({
   maxWaitTimeInMs: 200,
 });
 consumer.on(consumer.events.GROUP_JOIN, ({ payload }) => {
-  tell({ at: "assigned", partitions: payload.memberAssignment[topic] ?? [] });
+  report({ at: "assigned", partitions: payload.memberAssignment[topic] ?? [] });
 });
 await consumer.connect();
 await consumer.subscribe({ topics: [topic], fromBeginning: true });
@@ -27,8 +28,8 @@ await consumer.run({
   autoCommit: false,
   eachMessage: async ({ partition, message }) => {
     const offset = Number(message.offset);
-    tell({ at: "read", partition, from: offset, to: offset });
+    report({ at: "read", partition, from: offset, to: offset });
     await consumer.commitOffsets([{ topic, partition, offset: String(offset + 1) }]);
-    tell({ at: "committed", partition, offset: offset + 1 });
+    report({ at: "committed", partition, offset: offset + 1 });
   },
 });

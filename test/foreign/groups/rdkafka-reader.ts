@@ -4,7 +4,7 @@
 //   node test/foreign/groups/rdkafka-reader.ts BOOTSTRAP TOPIC GROUP classic|consumer
 
 import { rdkafkaLibrary } from "../rdkafka-library.ts";
-import type { Told } from "./readers.ts";
+import type { ReaderEvent } from "./readers.ts";
 
 /** The parts of node-rdkafka's API that are used here. */
 type Received = { readonly topic: string; readonly partition: number; readonly offset: number };
@@ -24,7 +24,8 @@ type Consumer = {
 type Library = { KafkaConsumer: new (config: object, topicConfig: object) => Consumer };
 
 const [bootstrap = "", topic = "", group = "", protocol = "classic"] = process.argv.slice(2);
-const tell = (told: Told): void => void process.stdout.write(`${JSON.stringify(told)}\n`);
+const report = (event: ReaderEvent): void =>
+  void process.stdout.write(`${JSON.stringify(event)}\n`);
 const { KafkaConsumer } = rdkafkaLibrary() as Library;
 
 const classic = { "session.timeout.ms": 6_000, "heartbeat.interval.ms": 300 };
@@ -48,10 +49,10 @@ let held = "";
  */
 let todo: { readonly message: Received; isReported: boolean }[] = [];
 
-function tellAssignment(): ReadonlySet<number> {
+function reportAssignment(): ReadonlySet<number> {
   const partitions = consumer.assignments().map(({ partition }) => partition);
   const now = partitions.toSorted((a, b) => a - b).join();
-  if (now !== held) tell({ at: "assigned", partitions });
+  if (now !== held) report({ at: "assigned", partitions });
   held = now;
   return new Set(partitions);
 }
@@ -60,7 +61,7 @@ function readOn(): void {
   if (isLeaving) return consumer.disconnect(() => process.exit(0));
   consumer.consume(10, (failure, received) => {
     if (failure) console.error(failure);
-    const mine = tellAssignment();
+    const mine = reportAssignment();
     todo.push(...(received ?? []).map((message) => ({ message, isReported: false })));
     todo = todo.filter(({ message }) => mine.has(message.partition));
     while (todo.length > 0 && finish(todo[0]!)) todo.shift();
@@ -70,7 +71,7 @@ function readOn(): void {
 
 function finish(work: (typeof todo)[number]): boolean {
   const { partition, offset } = work.message;
-  if (!work.isReported) tell({ at: "read", partition, from: offset, to: offset });
+  if (!work.isReported) report({ at: "read", partition, from: offset, to: offset });
   work.isReported = true;
   try {
     consumer.commitMessageSync(work.message);
@@ -79,7 +80,7 @@ function finish(work: (typeof todo)[number]): boolean {
     console.error(error);
     return false;
   }
-  tell({ at: "committed", partition, offset: offset + 1 });
+  report({ at: "committed", partition, offset: offset + 1 });
   return true;
 }
 

@@ -10,14 +10,14 @@ import { classPath } from "../../../bench/peer/kafka.ts";
 /**
  * One line of a reader's output. `to` is the last offset read, and `offset` is the next to read.
  */
-export type Told =
+export type ReaderEvent =
   | { readonly at: "assigned"; readonly partitions: readonly number[] }
   | { readonly at: "read"; readonly partition: number; readonly from: number; readonly to: number }
   | { readonly at: "committed"; readonly partition: number; readonly offset: number };
 
 type Command = {
   readonly words: readonly string[];
-  readonly tell: (line: string) => Told[];
+  readonly parse: (line: string) => ReaderEvent[];
   /** True if the client doesn't retry a rejected commit until it has read more records. */
   readonly forgetsCommits?: boolean;
 };
@@ -25,12 +25,13 @@ type Command = {
 export type Where = { readonly bootstrap: string; readonly topic: string; readonly group: string };
 export type ReaderKind = (where: Where) => Command;
 
-const asTold = (line: string): Told[] => (line.startsWith("{") ? [JSON.parse(line) as Told] : []);
+const parseEvent = (line: string): ReaderEvent[] =>
+  line.startsWith("{") ? [JSON.parse(line) as ReaderEvent] : [];
 
 function script(name: string, { bootstrap, topic, group }: Where, ...more: string[]): Command {
   const file = join(import.meta.dirname, `${name}.ts`);
   const words = [process.execPath, "--no-warnings", file, bootstrap, topic, group, ...more];
-  return { words, tell: asTold };
+  return { words, parse: parseEvent };
 }
 
 type Reported = {
@@ -55,7 +56,7 @@ function verifiable({ bootstrap, topic, group }: Where, protocol: string): Comma
   return {
     words: [...words, ...options],
     forgetsCommits: true,
-    tell: (line) => {
+    parse: (line) => {
       if (!line.startsWith("{")) return [];
       const { name, partitions = [], offsets = [], success } = JSON.parse(line) as Reported;
       if (name === "partitions_assigned")
@@ -90,14 +91,17 @@ export class Reader {
   readonly ended: Promise<void>;
   readonly forgetsCommits: boolean;
 
-  constructor({ words, tell, forgetsCommits = false }: Command, hear: (told: Told) => void) {
+  constructor(
+    { words, parse, forgetsCommits = false }: Command,
+    onEvent: (event: ReaderEvent) => void,
+  ) {
     this.forgetsCommits = forgetsCommits;
     const [command, ...rest] = words;
     this.child = spawn(command!, rest, { stdio: ["ignore", "pipe", "pipe"] });
     createInterface({ input: this.child.stdout! }).on("line", (line) => {
-      for (const told of tell(line)) {
-        if (told.at === "assigned") this.partitions = told.partitions;
-        hear(told);
+      for (const event of parse(line)) {
+        if (event.at === "assigned") this.partitions = event.partitions;
+        onEvent(event);
       }
     });
     this.child.stderr!.on("data", (chunk: Buffer) => {

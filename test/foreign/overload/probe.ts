@@ -23,7 +23,7 @@ export type Times = Readonly<Record<Question, number>>;
 
 /** Returns each request type's p99 latency in ms. `topic` must have records at offset 0. */
 export async function probe(bootstrap: string, topic: string, rounds = 500): Promise<Times> {
-  const words = [join(import.meta.dirname, "ask.ts"), bootstrap, topic, String(rounds)];
+  const words = [join(import.meta.dirname, "probe-process.ts"), bootstrap, topic, String(rounds)];
   const { stdout } = await promisify(execFile)(process.execPath, words);
   const times = JSON.parse(stdout) as Readonly<Record<Question, number[]>>;
   const p99 = (all: number[]): number =>
@@ -42,7 +42,7 @@ const UNNOTICED_MS = 5;
 const TIMES_MAX = 3;
 
 /** Throws if a p99 is more than three times its baseline. */
-export function holdAgainst(quiet: Times, meanwhile: Times): string {
+export function compareLatencies(quiet: Times, meanwhile: Times): string {
   const said: string[] = [];
   const slow: string[] = [];
   for (const question of Object.keys(quiet) as Question[]) {
@@ -51,6 +51,7 @@ export function holdAgainst(quiet: Times, meanwhile: Times): string {
     said.push(what);
     if (now > Math.max(TIMES_MAX * before, UNNOTICED_MS)) slow.push(what);
   }
-  if (slow.length > 0) throw new Error(`more than ${TIMES_MAX} times the baseline: ${slow.join(", ")}`);
+  if (slow.length > 0)
+    throw new Error(`more than ${TIMES_MAX} times the baseline: ${slow.join(", ")}`);
   return said.join(", ");
 }

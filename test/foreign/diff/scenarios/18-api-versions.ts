@@ -29,7 +29,7 @@ const beyond = [...served].flatMap(([key, [min, max]]) =>
     : [ask(key, max + 1), ask(key, 32_767), ask(key, -1), ...(min > 0 ? [ask(key, min - 1)] : [])],
 );
 /** API keys that were removed, belong to other listeners, or don't exist. */
-const keysOfNobody = [
+const unknownKeys = [
   4, 5, 6, 7, 52, 53, 54, 56, 58, 59, 62, 63, 67, 70, 73, 95, 999, 32_767, -1, -32_768,
 ];
 
@@ -65,12 +65,12 @@ export const apiVersionsScenarios: ApiScenarios = {
       })),
     },
     { name: "unsupported versions of other APIs", versions: [0, 0], steps: beyond },
-    { name: "unknown API keys", versions: [0, 0], steps: keysOfNobody.map((key) => ask(key, 0)) },
+    { name: "unknown API keys", versions: [0, 0], steps: unknownKeys.map((key) => ask(key, 0)) },
     {
       name: "API keys that Gofka doesn't support yet",
       versions: [0, 0],
       steps: apis
-        .filter(({ key }) => !served.has(key) && !keysOfNobody.includes(key))
+        .filter(({ key }) => !served.has(key) && !unknownKeys.includes(key))
         .map(({ key, request }) => ask(key, request.versions[1])),
     },
     {

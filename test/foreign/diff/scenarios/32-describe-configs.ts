@@ -36,9 +36,7 @@ export const describeConfigsScenarios: ApiScenarios = {
         { body: of(TOPIC, "~a", ["no.such.config", "retention.ms"]) },
       ],
     },
-    each("unknown topics", ["~none", "", ".", "a b", "x".repeat(250)], (name) =>
-      of(TOPIC, name),
-    ),
+    each("unknown topics", ["~none", "", ".", "a b", "x".repeat(250)], (name) => of(TOPIC, name)),
     {
       name: "this broker",
       steps: [

@@ -35,12 +35,16 @@ export const updateFeaturesScenarios: ApiScenarios = {
       steps: [{ body: { ...updates(["group.version", 0, 3]), validateOnly: true } }, finalized],
     },
     one("nothing", updates()),
-    one("a downgrade with the upgrade type", updates(["group.version", 0, 1]), { versions: [1, 2] }),
+    one("a downgrade with the upgrade type", updates(["group.version", 0, 1]), {
+      versions: [1, 2],
+    }),
     one("an upgrade with the downgrade type", updates(["group.version", 2, 2])),
     one("a negative level", updates(["group.version", -1, 2])),
     one("too high", updates(["metadata.version", 99, 1])),
     one("too low", updates(["metadata.version", 7, 2])),
-    one("too low, with an unsafe downgrade", updates(["metadata.version", 7, 3]), { versions: [1, 2] }),
+    one("too low, with an unsafe downgrade", updates(["metadata.version", 7, 3]), {
+      versions: [1, 2],
+    }),
     one("unknown", updates(["no.version", 1, 1])),
     one("one valid and one invalid update", updates(["group.version", 0, 2], ["no.version", 1, 1])),
     one("upgrade type 0", updates(["group.version", 1, 0]), { versions: [1, 2] }),

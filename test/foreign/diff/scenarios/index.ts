@@ -37,7 +37,7 @@ import { writeTxnMarkersScenarios } from "./27-markers.ts";
 import { txnOffsetCommitScenarios } from "./28-txn-offset-commit.ts";
 import { clientQuotaScenarios } from "./48-client-quotas.ts";
 import { aclScenarios } from "./30-acls.ts";
-import { nothingSetUp } from "./29-nothing-set-up.ts";
+import { unconfigured } from "./29-unconfigured.ts";
 import { describeConfigsScenarios } from "./32-describe-configs.ts";
 import { alterConfigsScenarios, incrementalAlterConfigsScenarios } from "./33-alter-configs.ts";
 import { describeLogDirsScenarios } from "./35-describe-log-dirs.ts";
@@ -92,7 +92,7 @@ export const suites: readonly ApiScenarios[] = [
   describeConfigsScenarios,
   alterConfigsScenarios,
   incrementalAlterConfigsScenarios,
-  ...nothingSetUp,
+  ...unconfigured,
   ...aclScenarios,
   ...scramScenarios,
   ...loginScenarios,

@@ -85,10 +85,10 @@ export function joinedBy(other: string, who = "a"): readonly Step[] {
     { ...again(other), isDeferred: true },
     beat(who),
     again(who),
-    { ...again(other), hear: true },
+    { ...again(other), receive: true },
     { ...syncing(other), isDeferred: true },
     syncing(who, [who, other]),
-    { ...syncing(other), hear: true },
+    { ...syncing(other), receive: true },
   ];
 }
 
@@ -100,10 +100,10 @@ export function joinedAtOnceBy(other: string, who = "a"): readonly Step[] {
     { ...first(other), isDeferred: true },
     beat(who),
     again(who),
-    { ...first(other), hear: true },
+    { ...first(other), receive: true },
     { ...syncing(other), isDeferred: true },
     syncing(who, [who, other]),
-    { ...syncing(other), hear: true },
+    { ...syncing(other), receive: true },
   ];
 }
 

@@ -1,7 +1,7 @@
 // Sends wrong passwords from a separate process, so that its CPU time counts against neither the
 // node nor the client that measures latency.
 //
-//   node test/foreign/logins/guesses.ts PORT SECONDS GUESSES_PER_SECOND
+//   node test/foreign/logins/wrong-passwords.ts PORT SECONDS GUESSES_PER_SECOND
 
 import { setTimeout as sleep } from "node:timers/promises";
 import {
@@ -45,12 +45,12 @@ async function guess(number: number): Promise<boolean> {
   }
 }
 
-let [underWay, refused, failed] = [0, 0, 0];
+let [inFlight, refused, failed] = [0, 0, 0];
 async function one(number: number): Promise<void> {
-  underWay += 1;
+  inFlight += 1;
   if (await guess(number).catch(() => false)) refused += 1;
   else failed += 1;
-  underWay -= 1;
+  inFlight -= 1;
 }
 
 const startedMs = performance.now();
@@ -58,7 +58,7 @@ const passedSeconds = (): number => (performance.now() - startedMs) / 1_000;
 const all: Promise<void>[] = [];
 while (passedSeconds() < seconds) {
   const isDue = all.length < passedSeconds() * perSecond;
-  if (isDue && underWay < AT_ONCE_MAX) all.push(one(all.length));
+  if (isDue && inFlight < AT_ONCE_MAX) all.push(one(all.length));
   else await sleep(2);
 }
 await Promise.all(all);

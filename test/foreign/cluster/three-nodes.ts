@@ -19,7 +19,7 @@ export type ClusterOptions = {
   /** Additional settings for one node. */
   readonly own?: (node: number) => Settings;
   /** Returns the port that `node` uses to reach `voter`, to put a proxy between them. */
-  readonly wayTo?: (node: number, voter: number, port: number) => number;
+  readonly portVia?: (node: number, voter: number, port: number) => number;
 };
 
 const main = join(import.meta.dirname, "../../../src/main.ts");
@@ -56,7 +56,7 @@ export class ThreeNodes {
     const cluster = new ThreeNodes(which, ports, options);
     for (let at = 0; at < NODES; at++) {
       if (which === "kafka") cluster.format(at);
-      else if (options.wayTo !== undefined) cluster.name(at);
+      else if (options.portVia !== undefined) cluster.name(at);
     }
     await Promise.all(cluster.ports.map((_, at) => cluster.start(at)));
     return cluster;
@@ -123,9 +123,9 @@ export class ThreeNodes {
   }
 
   private settings(at: number): Settings {
-    const { wayTo = (_node, _voter, port) => port } = this.options;
+    const { portVia = (_node, _voter, port) => port } = this.options;
     const address = (voter: number): string =>
-      `127.0.0.1:${voter === at ? this.controllerPorts[voter]! : wayTo(at, voter, this.controllerPorts[voter]!)}`;
+      `127.0.0.1:${voter === at ? this.controllerPorts[voter]! : portVia(at, voter, this.controllerPorts[voter]!)}`;
     const controllers = this.ports.map((_, voter) => address(voter));
     const plain = `PLAINTEXT://127.0.0.1:${this.ports[at]}`;
     return {

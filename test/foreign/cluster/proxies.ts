@@ -4,11 +4,11 @@
 import type { Socket } from "node:net";
 import { connect, createServer } from "node:net";
 import { freePort } from "../../../bench/broker.ts";
-import { NODES } from "./three.ts";
+import { NODES } from "./three-nodes.ts";
 
 type Pair = { readonly near: Socket; readonly far: Socket };
 
-class Way {
+class LinkProxy {
   private readonly pairs = new Set<Pair>();
   private isCut = { there: false, back: false };
 
@@ -45,23 +45,23 @@ class Way {
   }
 }
 
-export class Ways {
-  private readonly ways = new Map<string, Way>();
+export class Proxies {
+  private readonly proxies = new Map<string, LinkProxy>();
   private readonly ports = new Map<string, number>();
   private readonly targets = new Map<number, number>();
 
-  static async open(): Promise<Ways> {
-    const ways = new Ways();
+  static async open(): Promise<Proxies> {
+    const proxies = new Proxies();
     for (let node = 0; node < NODES; node++) {
       for (let voter = 0; voter < NODES; voter++) {
         if (node === voter) continue;
         const key = `${node} ${voter}`;
         const port = await freePort();
-        ways.ports.set(key, port);
-        ways.ways.set(key, new Way(port, () => ways.targets.get(voter)!));
+        proxies.ports.set(key, port);
+        proxies.proxies.set(key, new LinkProxy(port, () => proxies.targets.get(voter)!));
       }
     }
-    return ways;
+    return proxies;
   }
 
   /** Returns the proxy port that `node` uses to reach `voter`, which listens on `port`. */
@@ -75,12 +75,12 @@ export class Ways {
     for (let other = 0; other < NODES; other++) {
       if (other === node) continue;
       const isFrom = direction === "from";
-      this.ways.get(`${node} ${other}`)!.set({ there: isFrom, back: !isFrom });
-      this.ways.get(`${other} ${node}`)!.set({ there: !isFrom, back: isFrom });
+      this.proxies.get(`${node} ${other}`)!.set({ there: isFrom, back: !isFrom });
+      this.proxies.get(`${other} ${node}`)!.set({ there: !isFrom, back: isFrom });
     }
   }
 
   mend(): void {
-    for (const way of this.ways.values()) way.set({ there: false, back: false });
+    for (const proxy of this.proxies.values()) proxy.set({ there: false, back: false });
   }
 }

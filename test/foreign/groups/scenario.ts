@@ -6,7 +6,7 @@
 import { strict as assert } from "node:assert";
 import { setTimeout as sleep } from "node:timers/promises";
 import { Kafka, logLevel } from "kafkajs";
-import type { ReaderKind, Told } from "./readers.ts";
+import type { ReaderKind, ReaderEvent } from "./readers.ts";
 import { Reader } from "./readers.ts";
 
 const PARTITIONS = 6;
@@ -30,14 +30,15 @@ class Ledger {
     this.unread.add(`${partition}@${this.ends[partition]!++}`);
   }
 
-  hear(told: Told): void {
-    if (told.at === "committed") {
-      const { partition, offset } = told;
+  record(event: ReaderEvent): void {
+    if (event.at === "committed") {
+      const { partition, offset } = event;
       const before = this.committed[partition]!;
       if (offset < before) this.wrong.push(`${partition}: committed ${offset} after ${before}`);
       this.committed[partition] = Math.max(offset, before);
-    } else if (told.at === "read") {
-      for (let offset = told.from; offset <= told.to; offset++) this.read(told.partition, offset);
+    } else if (event.at === "read") {
+      for (let offset = event.from; offset <= event.to; offset++)
+        this.read(event.partition, offset);
     }
     for (const look of [...this.waiting]) look();
   }
@@ -63,7 +64,9 @@ class Ledger {
         settle();
       };
       const timer = setTimeout(() => {
-        finish(() => reject(new Error(`timed out after a minute waiting for: ${what}\n${shown()}`)));
+        finish(() =>
+          reject(new Error(`timed out after a minute waiting for: ${what}\n${shown()}`)),
+        );
       }, DEADLINE_MS);
       const look = (): void => {
         if (holds()) finish(resolve);
@@ -96,7 +99,7 @@ async function untilCommitted(
 }
 
 /** `kinds` gives each member's client, in starting order. The last entry covers the rest. */
-export async function groupStory(
+export async function groupScenario(
   kinds: readonly ReaderKind[],
   bootstrap: string,
   topic: string,
@@ -111,7 +114,7 @@ export async function groupStory(
   const readers: Reader[] = [];
   const start = (): Reader => {
     const kind = kinds[Math.min(readers.length, kinds.length - 1)]!;
-    const reader = new Reader(kind(where), (told) => ledger.hear(told));
+    const reader = new Reader(kind(where), (event) => ledger.record(event));
     readers.push(reader);
     return reader;
   };
@@ -178,8 +181,8 @@ export async function groupStory(
     await second.stop();
     assert.deepEqual(ledger.wrong, []);
     const { again, reads } = ledger;
-    const told = `${reads} reads, ${again} of them repeats of uncommitted records`;
-    return `${told}; recovered ${seconds} s after the kill; ${reminders} rejected commits retried`;
+    const summary = `${reads} reads, ${again} of them repeats of uncommitted records`;
+    return `${summary}; recovered ${seconds} s after the kill; ${reminders} rejected commits retried`;
   } finally {
     await Promise.all(readers.map((reader) => reader.kill()));
     await producer.disconnect();

@@ -29,7 +29,7 @@ const oddities = [
   { permissionType: 9 },
 ];
 
-export const nothingSetUp: readonly ApiScenarios[] = [
+export const unconfigured: readonly ApiScenarios[] = [
   {
     api: "DescribeAcls",
     scenarios: [

@@ -1,7 +1,7 @@
 // The process that `probe` starts. Sends `rounds` rounds of requests, one at a time, and prints the
 // latencies in ms.
 //
-//   node test/foreign/overload/ask.ts <bootstrap> <topic> <rounds>
+//   node test/foreign/overload/probe-process.ts <bootstrap> <topic> <rounds>
 
 import { committed } from "../../../bench/groups/commits.ts";
 import { ErrorCode } from "../../../protocol/src/kafka/error-codes.ts";
