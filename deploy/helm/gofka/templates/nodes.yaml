@@ -6,7 +6,7 @@ metadata:
 spec:
   serviceName: {{ include "gofka.name" . }}-nodes
   replicas: {{ .Values.replicas }}
-  # Start all pods at once, because none is ready until a majority is up. Updates still go one pod at a time.
+  # Start all pods at once, because readiness needs a majority. Updates still go one pod at a time.
   podManagementPolicy: Parallel
   selector:
     matchLabels: {{- include "gofka.labels" . | nindent 6 }}
