@@ -98,7 +98,7 @@ export class SmallDisk {
     try {
       execFileSync("fsfreeze", ["-u", this.path], { stdio: "ignore" });
     } catch {
-      // It wasn't frozen.
+      // The file system wasn't frozen.
     }
   }
 
