@@ -9,16 +9,23 @@ import type { TlsDialOptions } from "./base/tls-settings.ts";
 export type TimerHandle = { readonly timer: unknown };
 
 export interface Clock {
-  /** Milliseconds since 1970; may jump either way. For record timestamps and retention only. */
+  /**
+   * Milliseconds since 1970. Can jump in either direction, so use it only for timestamps and
+   * retention.
+   */
   wallMs(): number;
-  /** Milliseconds since some start, with a fraction; never goes back. For every deadline. */
+  /**
+   * Fractional milliseconds since an arbitrary start. Never decreases. Use it for all deadlines.
+   */
   monotonicMs(): number;
-  /** Calls `fire` once, late by any amount but never early. */
+  /** Calls `fire` once, possibly late but never early. */
   startTimer(delayMs: number, fire: () => void): TimerHandle;
   stopTimer(handle: TimerHandle): void;
-  /** Calls `run` once the events that are already waiting have had their turn. */
+  /** Calls `run` after the events that are already queued. */
   soon(run: () => void): void;
-  /** How often nothing has run for so long that others may have taken this node for dead; left out: nobody looks. */
+  /**
+   * Counts the stalls that were long enough for other nodes to consider this one dead, if tracked.
+   */
   standstills?(): number;
 }
 
@@ -27,9 +34,9 @@ export interface Clock {
 export interface Random {
   /** Uniform in [0, 2^32). */
   uint32(): number;
-  /** Uniform in [0, 1), for pauses and the like: it may be guessed. */
+  /** Uniform in [0, 1). Predictable, so use it only for things like jitter. */
   float(): number;
-  /** Fresh bytes, fit for ids and nonces. */
+  /** Cryptographically secure bytes, for ids and nonces. */
   bytes(length: number): Uint8Array<ArrayBuffer>;
 }
 
@@ -38,38 +45,41 @@ export interface Random {
 export type SocketAddress = { readonly host: string; readonly port: number };
 
 export interface ConnectionEvents {
-  /** The chunk is the receiver's to keep; the adapter will not touch it again. */
+  /** The receiver owns the chunk. The adapter won't touch it again. */
   bytes(chunk: Uint8Array): void;
-  room?(): Uint8Array; // where whoever dialled wants the next bytes; an adapter that can puts them there
-  /** All that was written has left for the system, after `bufferedBytes` had been above zero. */
+  room?(): Uint8Array; // buffer for the next read of an outgoing connection, if the adapter supports it
+  /** Called when `bufferedBytes` drops back to zero. */
   drained(): void;
-  /** Heard exactly once, last of all. No fault: the other side ended it in good order. */
+  /** Called exactly once, as the last event. A success means that the connection closed cleanly. */
   closed(fault: Outcome<null>): void;
 }
 
 export interface Connection {
   readonly remote: SocketAddress;
   readonly local: SocketAddress;
-  readonly certifiedName?: string | null; // in the certificate that whoever dialled has shown
-  /** By its certificate the other side is this node. Left out: it has not come, or answered, as a node. */
+  readonly certifiedName?: string | null; // subject of the client's certificate
+  /**
+   * Node id in the peer's certificate. Undefined if the peer didn't connect or respond as a node.
+   */
   readonly certifiedNode?: number | undefined;
-  /** Bytes written that have not yet left for the system. */
+  /** Bytes written but not yet handed to the operating system. */
   bufferedBytes(): number;
-  /** The chunks are read until they have left: nobody may change them from now on. */
+  /** The chunks aren't copied, so the caller must not modify them afterward. */
   write(chunks: readonly Uint8Array[]): void;
   pause(): void;
   resume(): void;
-  /** Sends what is buffered, then ends. */
+  /** Sends the buffered bytes, then closes. */
   end(): void;
-  /** Ends at once; what is buffered is lost. */
+  /** Closes immediately and discards the buffered bytes. */
   destroy(): void;
 }
 
 /** Opens outgoing connections. */
 export interface Dialer {
   /**
-   * `opened` or `events.closed` is heard, never both first. Who has not answered after `withinMs` is given
-   * up with `timeout`; left out: after as long as the system takes. `opened` with `tls`: the handshake is over.
+   * Calls `opened` on success and `closed` on failure. With `tls`, `opened` follows the handshake.
+   * The attempt fails with `timeout` after `withinMs`, which defaults to the operating system's
+   * timeout.
    */
   connect(
     to: SocketAddress,

@@ -6,7 +6,7 @@ import { readFileSync } from "node:fs";
 import type { Server } from "node:net";
 import { createServer, isIP, SocketAddress } from "node:net";
 import { hostname, networkInterfaces } from "node:os";
-import { socketFault } from "../../protocol/src/adapters/fault-codes.ts";
+import { socketFault } from "../../protocol/src/adapters/socket-fault.ts";
 import { plainAddress } from "../../protocol/src/adapters/tcp.ts";
 import type { Outcome } from "../../protocol/src/base/outcome.ts";
 import { failure, success } from "../../protocol/src/base/outcome.ts";

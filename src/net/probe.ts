@@ -14,7 +14,7 @@ import {
 import type { Outcome } from "../../protocol/src/base/outcome.ts";
 import { failure, success } from "../../protocol/src/base/outcome.ts";
 import type { SocketAddress } from "../runtime/ports.ts";
-import { socketFault } from "../../protocol/src/adapters/fault-codes.ts";
+import { socketFault } from "../../protocol/src/adapters/socket-fault.ts";
 
 const NEXT_TRY_MS = 500;
 /** Longer than any round trip, so an attempt without a reply by then was lost. */

@@ -12,7 +12,7 @@ const NAMES_NO_NODE = "the node's certificate does not name a node";
 
 function listen(options: TcpListenOptions, events: ListenerEvents): Listener {
   const present = (connection: TcpConnection): void =>
-    connection.tell(events.connection(connection));
+    connection.attach(events.connection(connection));
   const listener = new TcpListener(options, {
     ...events,
     accepted(socket, certificate, gate) {

@@ -7,7 +7,7 @@ import { success } from "../../protocol/src/base/outcome.ts";
 import { setImmediate, wallMs } from "../../protocol/src/base/timers.ts";
 import type { TlsSettings } from "../../protocol/src/base/tls-settings.ts";
 import type { Listener, ListenerEvents, ListenOptions, SocketAddress } from "../runtime/ports.ts";
-import { socketFault } from "../../protocol/src/adapters/fault-codes.ts";
+import { socketFault } from "../../protocol/src/adapters/socket-fault.ts";
 import { EVERY_ADDRESS, EVERY_IPV4, listenAddresses } from "./addresses.ts";
 import type { NodeTlsGate, TlsAcceptor } from "./tls-server.ts";
 import { socketOptions } from "../../protocol/src/adapters/tcp.ts";

@@ -1,9 +1,9 @@
-// The keys that sign tokens, as somebody publishes them: a JWKS at a URL or in a file. It is asked for again and again, and
-// the last one that could be read holds.
+// Polls a URL or a file for the keys that sign OAuth tokens (JWKS). If a refresh fails, the last
+// key set stays in use.
 
 import { promises as files } from "node:fs";
 import { clearTimeout, monotonicMs, setTimeout } from "../../protocol/src/base/timers.ts";
-import { reasonOf, textOf } from "../../protocol/src/adapters/fetch-answer.ts";
+import { reasonOf, textOf } from "../../protocol/src/adapters/http-response.ts";
 
 export type TokenKeySource = {
   readonly jwksUrl: string;
@@ -12,98 +12,98 @@ export type TokenKeySource = {
   readonly retryMaxMs: number;
 };
 
-const ANSWER_WITHIN_MS = 10_000;
+const TIMEOUT_MS = 10_000;
 
 type Events = {
-  /** Null: there was a reason to look, and there is nothing new. */
+  /** Delivers a changed key set, or null if a requested refresh found nothing new. */
   read(text: string | null): void;
-  /** Not for each time that it fails in the same way. */
-  failed(why: string): void;
+  /** Called once for a series of identical failures. */
+  failed(reason: string): void;
 };
 
 export class TokenKeyFollower {
   readonly #source: TokenKeySource;
   readonly #events: Events;
   #timer: NodeJS.Timeout | undefined;
-  #isOver = false;
-  #isLooking = false;
-  /** Somebody waits for what comes of it. */
+  #isStopped = false;
+  #isRefreshing = false;
+  /** Whether a login is waiting for the next refresh. */
   #isAwaited = false;
-  #lookedMs = -Infinity;
+  #refreshedMs = -Infinity;
   #last: string | undefined;
-  /** What went wrong the last time, if anything did. */
+  /** The error of the last refresh, if it failed. */
   #failure: string | undefined;
-  #pauseMs: number;
+  #backoffMs: number;
 
   constructor(source: TokenKeySource, events: Events) {
     this.#source = source;
     this.#events = events;
-    this.#pauseMs = source.retryMs;
-    void this.#look();
+    this.#backoffMs = source.retryMs;
+    void this.#refresh();
   }
 
   stop(): void {
-    this.#isOver = true;
+    this.#isStopped = true;
     clearTimeout(this.#timer);
   }
 
   /**
-   * A token is signed by a key that is not known. Anybody can show one, so the source is not asked for that more often than
-   * while it gives no answer at all.
+   * Refreshes early because a token has an unknown key. Any client can trigger this, so it fetches
+   * at most once every `retryMaxMs`.
    */
   lookSoon(): void {
     this.#isAwaited = true;
-    if (this.#isLooking || this.#isOver) return;
-    // Without any keys the next look is near.
+    if (this.#isRefreshing || this.#isStopped) return;
+    // Until the first success, a retry is already scheduled.
     if (this.#last === undefined) return;
-    const isTooSoon = monotonicMs() - this.#lookedMs < this.#source.retryMaxMs;
-    if (isTooSoon) return this.#tellAwaiting();
+    const isTooSoon = monotonicMs() - this.#refreshedMs < this.#source.retryMaxMs;
+    if (isTooSoon) return this.#reportUnchanged();
     clearTimeout(this.#timer);
-    void this.#look();
+    void this.#refresh();
   }
 
-  #tellAwaiting(): void {
+  #reportUnchanged(): void {
     if (this.#isAwaited) this.#events.read(null);
     this.#isAwaited = false;
   }
 
-  async #look(): Promise<void> {
+  async #refresh(): Promise<void> {
     const { jwksUrl, refreshMs, retryMs, retryMaxMs } = this.#source;
-    this.#isLooking = true;
+    this.#isRefreshing = true;
     let nextMs = refreshMs;
     try {
       const text = await fetchText(jwksUrl);
-      if (this.#isOver) return;
+      if (this.#isStopped) return;
       if (text !== this.#last) {
         this.#isAwaited = false;
         this.#events.read(text);
       }
       this.#last = text;
       this.#failure = undefined;
-      this.#pauseMs = retryMs;
+      this.#backoffMs = retryMs;
     } catch (error) {
-      if (this.#isOver) return;
+      if (this.#isStopped) return;
       const failure = reasonOf(error);
       if (failure !== this.#failure) this.#events.failed(failure);
       this.#failure = failure;
-      nextMs = this.#pauseMs;
-      this.#pauseMs = Math.min(2 * this.#pauseMs, retryMaxMs);
+      nextMs = this.#backoffMs;
+      this.#backoffMs = Math.min(2 * this.#backoffMs, retryMaxMs);
     }
-    this.#isLooking = false;
-    this.#lookedMs = monotonicMs();
-    if (this.#last !== undefined) this.#tellAwaiting();
-    this.#timer = setTimeout(() => void this.#look(), Math.max(nextMs, 1)).unref();
+    this.#isRefreshing = false;
+    this.#refreshedMs = monotonicMs();
+    if (this.#last !== undefined) this.#reportUnchanged();
+    this.#timer = setTimeout(() => void this.#refresh(), Math.max(nextMs, 1)).unref();
   }
 }
 
 async function fetchText(url: string): Promise<string> {
   if (url.startsWith("file:")) return await files.readFile(new URL(url), "utf8");
-  const answer = await fetch(url, {
+  const response = await fetch(url, {
     redirect: "error",
-    signal: AbortSignal.timeout(ANSWER_WITHIN_MS),
+    signal: AbortSignal.timeout(TIMEOUT_MS),
   });
-  if (!answer.ok) throw new Error(`the answer is ${answer.status}`);
-  const text = await textOf(answer);
-  if (text === null) throw new Error("the answer is too long");
+  if (!response.ok) throw new Error(`HTTP status ${response.status}`);
+  const text = await textOf(response);
+  if (text === null) throw new Error("the response is too large");
   return text;
 }

@@ -134,5 +134,5 @@ it("rejects a peer that knows the incarnation IDs but has no certificate", async
       closed: (outcome) => resolve(outcome.ok ? "closed" : outcome.detail),
     });
   });
-  assert.match(why, /says that it is node 2, and shows no certificate of a node/);
+  assert.match(why, /says that it is node 2, but has no node certificate/);
 });

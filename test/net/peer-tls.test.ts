@@ -141,11 +141,11 @@ describe("certificates with node IDs", () => {
   });
 
   for (const [who, dials, reason] of [
-    ["another node's certificate", (nodes) => nodeOf(nodes, 3), /is that of node 3/],
+    ["another node's certificate", (nodes) => nodeOf(nodes, 3), /belongs to node 3/],
     [
       "a certificate without a node ID",
       (nodes) => nodes.sign("alice"),
-      /shows no certificate of a node/,
+      /has no node certificate/,
     ],
     [
       "an expired certificate",
@@ -174,6 +174,6 @@ describe("certificates with node IDs", () => {
       (nodes) => nodeOf(nodes, 4),
       (nodes) => nodeOf(nodes, 2),
     );
-    assert.match(result, /says that it is node 1, and its certificate is that of node 4/);
+    assert.match(result, /says that it is node 1, but its certificate belongs to node 4/);
   });
 });

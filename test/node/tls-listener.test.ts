@@ -110,7 +110,7 @@ describe("a listener with TLS", () => {
 
     writeFileSync(file, "no certificate");
     await node.heard(
-      /holds neither a key nor certificates.*"msg":"replaced keys or certificates cannot be used/,
+      /contains no key nor certificates.*"msg":"replaced keys or certificates cannot be used/,
     );
     assert.equal(await shownSerial(port), second);
     authority.sign("another", {}, "node.pem");

@@ -46,7 +46,7 @@ describe("a token", () => {
     const token = `${signed}.${sign("sha256", Buffer.from(signed), privateKey).toString("base64url")}`;
     const rsa = keysOf(JSON.stringify({ keys: [publicKey.export({ format: "jwk" })] }));
     assert.ok(typeof readToken(token, rsa, rules, Date.now()) !== "string");
-    assert.equal(judge(token), "its key is not among those that are published");
+    assert.equal(judge(token), "its key is not among the published keys");
   });
 
   const [head = "", body = "", signature = ""] = issuer.token().split(".");
@@ -57,7 +57,7 @@ describe("a token", () => {
   const mac = createHmac("sha256", published).update(symmetric).digest("base64url");
   const otherBody = Buffer.from(JSON.stringify({ sub: "admin", exp: NOW_S + 9, iat: 0 }));
   const refused: readonly (readonly [string, string, RegExp])[] = [
-    ["without a signature", `${withHeader({ alg: "none" })}.${body}.`, /no signed token/],
+    ["without a signature", `${withHeader({ alg: "none" })}.${body}.`, /isn't a signed JWT/],
     ["with algorithm none", `${withHeader({ alg: "none" })}.${body}.${signature}`, /algorithm/],
     ["signed with the public key as an HMAC secret", `${symmetric}.${mac}`, /algorithm/],
     [
@@ -72,15 +72,15 @@ describe("a token", () => {
     ],
     ["signed with the wrong key", new TokenIssuer().token(), /signature/],
     ["signed with an unpublished key", new TokenIssuer("second").token(), /key is not among/],
-    ["that requires an extension", issuer.token({}, { crit: ["b64"] }), /demands/],
-    ["that has expired", issuer.token({ exp: NOW_S - 31 }), /has ended \(alice\)/],
+    ["that requires an extension", issuer.token({}, { crit: ["b64"] }), /unsupported extension/],
+    ["that has expired", issuer.token({ exp: NOW_S - 31 }), /has expired \(alice\)/],
     ["that isn't valid yet", issuer.token({ nbf: NOW_S + 40 }), /not valid yet/],
-    ["without an expiry", issuer.token({ exp: undefined }), /no end/],
+    ["without an expiry", issuer.token({ exp: undefined }), /no exp/],
     ["from another issuer", issuer.token({ iss: "x" }), /issuer/],
     ["for another audience", issuer.token({ aud: "x" }), /audience/],
     ["without a user", issuer.token({ sub: " " }), /no claim sub/],
     ["with an invalid scope", issuer.token({ scope: 5 }), /claim scope/],
-    ["with only two parts", "a.b", /no signed token/],
+    ["with only two parts", "a.b", /isn't a signed JWT/],
     ["with empty parts", "e30.e30.e30", /algorithm/],
   ];
   for (const [what, token, why] of refused) {

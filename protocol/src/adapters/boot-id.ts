@@ -1,16 +1,16 @@
-// Which run of the kernel holds what was written below a path and not synced. A process that is killed leaves all
-// of that to its kernel; a kernel that ends loses it, and the next one has another id.
+// Identifies the kernel boot that holds a path's unsynced writes. Those writes survive a killed
+// process, but not a reboot, which changes the id.
 
 import * as fs from "node:fs";
 
-/** Containers see that of their host, whose kernel has what they write. */
+/** A container sees its host's id, and the host's kernel holds its writes. */
 const BOOT_ID_FILE = "/proc/sys/kernel/random/boot_id";
 
 /**
- * File systems whose unsynced writes are in this kernel and nowhere else (`statfs(2)`). Those of the network, of
- * other processes (FUSE) and of a host (9p, virtiofs) may lose some by themselves.
+ * File systems that keep unsynced writes only in this kernel (`statfs(2)`). Network, FUSE, 9p and
+ * virtiofs file systems can lose them without a reboot.
  */
-const held: ReadonlySet<number> = new Set([
+const localFileSystems: ReadonlySet<number> = new Set([
   0xef_53, // ext2, ext3, ext4
   0x58_46_53_42, // XFS
   0x91_23_68_3e, // Btrfs
@@ -22,12 +22,12 @@ const held: ReadonlySet<number> = new Set([
 ]);
 
 /**
- * The kernel's id with the file or directory itself: a copy, and a volume that was attached anew, have another. A file
- * that takes a deleted one's inode number differs by its time of birth. Null where this isn't known: also on systems
- * without /proc.
+ * Returns the boot id combined with the path's device and inode, so a copy or a reattached volume
+ * gets a different value. A file's birth time guards against reused inode numbers. Returns null if
+ * the id is unknown, for example on systems without /proc.
  */
 export function bootIdAt(path: string): string | null {
-  if (!held.has(fs.statfsSync(path).type)) return null;
+  if (!localFileSystems.has(fs.statfsSync(path).type)) return null;
   const stats = fs.statSync(path, { bigint: true });
   const birth = stats.isFile() ? `:${stats.birthtimeNs}` : "";
   try {

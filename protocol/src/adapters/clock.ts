@@ -3,7 +3,7 @@
 import { clearTimeout, monotonicMs, setImmediate, setTimeout, wallMs } from "../base/timers.ts";
 import type { Clock, TimerHandle } from "../ports.ts";
 
-/** Node fires a timer at once when its delay does not fit 31 bits. */
+/** Node fires a timer immediately if its delay doesn't fit in 31 bits. */
 const DELAY_MS_MAX = 0x7fff_ffff;
 
 class Timer {
@@ -28,7 +28,7 @@ class Timer {
     return this.isBackground ? timeout.unref() : timeout;
   }
 
-  /** Node's timers count from a clock of whole milliseconds and may come a fraction too early. */
+  /** Node's timers use whole milliseconds, and can fire slightly early. */
   private wake(): void {
     const leftMs = this.dueMs - monotonicMs();
     if (leftMs > 0) this.timeout = this.wait(leftMs);
@@ -44,7 +44,7 @@ export const realClock: Clock = {
   soon: (run) => void setImmediate(run),
 };
 
-/** Its timers don't keep the process alive. */
+/** A clock whose timers don't keep the process alive. */
 export const backgroundClock: Clock = {
   ...realClock,
   startTimer: (delayMs, fire) => ({ timer: new Timer(Math.max(0, delayMs), fire, true) }),

@@ -1,27 +1,27 @@
-// A MessagePort as Comlink wants it. Comlink listens as browsers do, with addEventListener, and the first
-// event of that kind makes Node load the class MessageEvent, and with it all of its HTTP client: tens of
-// milliseconds and some MiB in each thread. Listening with `on` makes no event. (Comlink's own adapter
-// for Node does the same; its declarations do not fit the module that they declare.)
+// Adapts a MessagePort for Comlink. Comlink uses `addEventListener`, whose first event makes Node
+// load `MessageEvent` and its whole HTTP client: tens of milliseconds and several MiB per thread.
+// Listening with `on` avoids that. Comlink's own Node adapter does the same, but its type
+// declarations don't match its module.
 
 import type { MessagePort } from "node:worker_threads";
 import type { Endpoint } from "comlink";
 
-type Heard = { readonly data: unknown };
-type Listener = ((heard: Heard) => void) | { handleEvent(heard: Heard): void };
+type PortEvent = { readonly data: unknown };
+type Listener = ((event: PortEvent) => void) | { handleEvent(event: PortEvent): void };
 
 export function controlEndpoint(port: MessagePort): Endpoint {
   const listening = new WeakMap<Listener, (data: unknown) => void>();
   return {
     postMessage: port.postMessage.bind(port),
     addEventListener: (type: string, listener: Listener) => {
-      const tell = (data: unknown): void =>
+      const forward = (data: unknown): void =>
         typeof listener === "function" ? listener({ data }) : listener.handleEvent({ data });
-      listening.set(listener, tell);
-      port.on(type, tell);
+      listening.set(listener, forward);
+      port.on(type, forward);
     },
     removeEventListener: (type: string, listener: Listener) => {
-      const tell = listening.get(listener);
-      if (tell !== undefined) port.off(type, tell);
+      const forward = listening.get(listener);
+      if (forward !== undefined) port.off(type, forward);
     },
     start: () => port.start(),
   } as Endpoint;

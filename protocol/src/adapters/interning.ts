@@ -1,4 +1,5 @@
-// One object for each text, for as long as the program holds on to it. It's an adapter because it watches the garbage collector.
+// Keeps one object per string for as long as the program references it. This is an adapter because
+// it observes the garbage collector.
 
 /** Returns a function that calls `make` only if no object for the text is in use. */
 export function interning<T extends object>(make: (text: string) => T): (text: string) => T {

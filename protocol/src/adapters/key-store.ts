@@ -1,5 +1,5 @@
-// Keys and certificates out of whatever they are kept in: PEM text, a file of it, or a PKCS#12 store. Which one a file
-// is, its content tells, as it does for Java. All of it becomes PEM, which is what Node takes.
+// Reads keys and certificates from PEM text, a PEM file or a PKCS#12 store, and returns them as PEM
+// for node:tls. Like Java, it detects a file's format from its content.
 
 import { createPrivateKey, X509Certificate } from "node:crypto";
 import { readFileSync } from "node:fs";
@@ -10,7 +10,7 @@ import { readPkcs12 } from "./pkcs12.ts";
 
 export type KeyStore = {
   readonly keys: readonly string[];
-  /** In the order of the store. */
+  /** In the order in which they are stored. */
   readonly certificates: readonly string[];
 };
 
@@ -18,10 +18,10 @@ export class UnusableStore extends Error {
   override readonly name = "UnusableStore";
 }
 
-const JKS_BEGINS = 0xfeedfeed;
+const JKS_MAGIC = 0xfeedfeed;
 const SEQUENCE = 0x30;
 
-/** Throws an `UnusableStore` that says why. */
+/** Throws an `UnusableStore` with the reason. */
 export function readStore(source: StoreSource, keyPassword: string | null): KeyStore {
   if ("text" in source) return fromPem(source.text);
   const { file, password } = source;
@@ -31,10 +31,10 @@ export function readStore(source: StoreSource, keyPassword: string | null): KeyS
   } catch (error) {
     throw new UnusableStore((error as Error).message);
   }
-  if (bytes.length >= 4 && bytes.readUInt32BE(0) === JKS_BEGINS) {
+  if (bytes.length >= 4 && bytes.readUInt32BE(0) === JKS_MAGIC) {
     const next = `${file.replace(/\.jks$/, "")}.p12`;
     throw new UnusableStore(
-      `${file} is a JKS store, which only Java reads; convert it and name the new file instead: ` +
+      `${file} is a JKS store, which only Java can read; convert it and use the new file instead: ` +
         `keytool -importkeystore -srckeystore ${file} -destkeystore ${next} -deststoretype PKCS12`,
     );
   }
@@ -42,7 +42,7 @@ export function readStore(source: StoreSource, keyPassword: string | null): KeyS
   try {
     return fromPkcs12(bytes, password ?? "", keyPassword);
   } catch (error) {
-    const detail = error instanceof DerError ? error.message : "the password of its key is wrong";
+    const detail = error instanceof DerError ? error.message : "the key password is wrong";
     throw new UnusableStore(`${file} cannot be read as PKCS#12: ${detail}`);
   }
 }
@@ -63,14 +63,14 @@ function pemOfKey(key: ReturnType<typeof createPrivateKey>): string {
   return key.export({ type: "pkcs8", format: "pem" }).toString();
 }
 
-/** In settings a PEM text may stand in one line. */
+/** Also accepts PEM on a single line, as it appears in settings. */
 function fromPem(text: string, file?: string): KeyStore {
   const keys: string[] = [];
   const certificates: string[] = [];
   const blocks = text.matchAll(/-----BEGIN ([A-Z0-9 ]+)-----([^-]*)-----END \1-----/g);
   for (const [whole, kind = "", body = ""] of blocks) {
     const lines = body.replaceAll(/\s/g, "").match(/.{1,64}/g) ?? [];
-    // Keys that are locked in the old way have lines of text before the rest.
+    // Legacy encrypted keys have header lines, which must stay intact.
     const block = body.includes(":")
       ? whole
       : [`-----BEGIN ${kind}-----`, ...lines, `-----END ${kind}-----`].join("\n");
@@ -79,5 +79,5 @@ function fromPem(text: string, file?: string): KeyStore {
   }
   if (keys.length + certificates.length > 0) return { keys, certificates };
   const where = file === undefined ? "the text" : file;
-  throw new UnusableStore(`${where} holds neither a key nor certificates, as PEM or PKCS#12`);
+  throw new UnusableStore(`${where} contains no key or certificate in PEM or PKCS#12 format`);
 }

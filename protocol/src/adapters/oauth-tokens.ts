@@ -1,25 +1,25 @@
-// Tokens to log in with: from a file, from the endpoint of an OAuth server, or made here for brokers that check no
-// signature. One that an endpoint has given serves all connections for most of its life.
+// Gets OAUTHBEARER tokens from a file or an OAuth endpoint, or creates unsigned ones. A token from
+// an endpoint is shared by all connections for most of its lifetime.
 
 import { promises as files } from "node:fs";
 import { monotonicMs, pause, wallMs } from "../base/timers.ts";
 import type { TokenSource } from "../base/token-source.ts";
-import { reasonOf, textOf } from "./fetch-answer.ts";
+import { reasonOf, textOf } from "./http-response.ts";
 
 type Token = { readonly value: string };
 type Endpoint = Extract<TokenSource, { kind: "endpoint" }>;
-/** `lifetimeMs`: from now on. */
-type Given = Token & { readonly lifetimeMs: number };
+/** `lifetimeMs` starts when the token is received. */
+type IssuedToken = Token & { readonly lifetimeMs: number };
 
-const ANSWER_WITHIN_MS = 10_000;
+const TIMEOUT_MS = 10_000;
 const TRIES = 3;
 const FIRST_PAUSE_MS = 100;
-/** Of its life: whoever logs in with it has the rest for that. */
-const USED_FOR = 0.8;
-/** Of a token that does not tell its own. */
+/** Fraction of a token's lifetime for which it's reused. The rest leaves time to log in. */
+const REUSE_FRACTION = 0.8;
+/** Assumed if the response has no `expires_in`. */
 const LIFETIME_S = 60;
 
-/** Gives what is to be asked at each login. */
+/** Returns a function to call at each login. */
 export function tokensFrom(source: TokenSource): () => Promise<Token> {
   switch (source.kind) {
     case "file":
@@ -27,7 +27,7 @@ export function tokensFrom(source: TokenSource): () => Promise<Token> {
     case "unsigned":
       return async () => ({ value: unsigned(source.claims, source.lifetimeS) });
     case "endpoint":
-      return kept(() => askPatiently(source));
+      return cached(() => requestWithRetries(source));
   }
 }
 
@@ -44,50 +44,50 @@ function unsigned(claims: Readonly<Record<string, unknown>>, lifetimeS: number):
   return `${encoded({ alg: "none" })}.${encoded({ iat: nowS, exp: nowS + lifetimeS, ...claims })}.`;
 }
 
-/** Those who come while it is being asked for share the answer. */
-function kept(ask: () => Promise<Given>): () => Promise<Token> {
+/** Caches the token. Concurrent callers share one request. */
+function cached(request: () => Promise<IssuedToken>): () => Promise<Token> {
   let current: Promise<Token> | undefined;
   let untilMs = Infinity;
   return () => {
     if (current !== undefined && monotonicMs() < untilMs) return current;
     untilMs = Infinity;
-    const asked = ask().then(
-      (given) => {
-        untilMs = monotonicMs() + given.lifetimeMs * USED_FOR;
-        return given;
+    const pending = request().then(
+      (token) => {
+        untilMs = monotonicMs() + token.lifetimeMs * REUSE_FRACTION;
+        return token;
       },
       (error: unknown) => {
-        if (current === asked) current = undefined;
+        if (current === pending) current = undefined;
         throw error;
       },
     );
-    current = asked;
-    return asked;
+    current = pending;
+    return pending;
   };
 }
 
-class Refused extends Error {}
+class PermanentError extends Error {}
 
-async function askPatiently(endpoint: Endpoint): Promise<Given> {
+async function requestWithRetries(endpoint: Endpoint): Promise<IssuedToken> {
   for (let tries = 1; ; tries++) {
     try {
-      return await ask(endpoint);
+      return await request(endpoint);
     } catch (error) {
-      if (error instanceof Refused || tries >= TRIES) {
-        throw new Error(`${endpoint.url} gives none: ${reasonOf(error)}`, { cause: error });
+      if (error instanceof PermanentError || tries >= TRIES) {
+        throw new Error(`${endpoint.url} returned no token: ${reasonOf(error)}`, { cause: error });
       }
       await pause(FIRST_PAUSE_MS * 2 ** tries);
     }
   }
 }
 
-async function ask({ url, scope, ...client }: Endpoint): Promise<Given> {
+async function request({ url, scope, ...client }: Endpoint): Promise<IssuedToken> {
   const encode = client.isUrlEncoded ? encodeURIComponent : (text: string): string => text;
   const pair = `${encode(client.clientId)}:${encode(client.clientSecret)}`;
-  const answer = await fetch(url, {
+  const response = await fetch(url, {
     method: "POST",
     redirect: "error",
-    signal: AbortSignal.timeout(ANSWER_WITHIN_MS),
+    signal: AbortSignal.timeout(TIMEOUT_MS),
     headers: {
       accept: "application/json",
       authorization: `Basic ${Buffer.from(pair).toString("base64")}`,
@@ -97,23 +97,23 @@ async function ask({ url, scope, ...client }: Endpoint): Promise<Given> {
       ...(scope !== undefined && { scope }),
     }),
   });
-  const text = await textOf(answer);
-  if (text === null) throw new Refused("the answer is too long");
-  if (answer.ok) return givenIn(text);
-  const why = `the answer is ${answer.status} ${text.slice(0, 200)}`.trim();
-  throw answer.status < 500 ? new Refused(why) : new Error(why);
+  const text = await textOf(response);
+  if (text === null) throw new PermanentError("the response is too large");
+  if (response.ok) return parseResponse(text);
+  const reason = `HTTP status ${response.status} ${text.slice(0, 200)}`.trim();
+  throw response.status < 500 ? new PermanentError(reason) : new Error(reason);
 }
 
-function givenIn(text: string): Given {
-  let answer: { readonly access_token?: unknown; readonly expires_in?: unknown } | null;
+function parseResponse(text: string): IssuedToken {
+  let response: { readonly access_token?: unknown; readonly expires_in?: unknown } | null;
   try {
-    answer = JSON.parse(text) as typeof answer;
+    response = JSON.parse(text) as typeof response;
   } catch {
-    throw new Refused("the answer is no JSON");
+    throw new PermanentError("the response isn't JSON");
   }
-  const value = answer?.access_token;
+  const value = response?.access_token;
   if (typeof value !== "string" || value === "")
-    throw new Refused("the answer has no access_token");
-  const lifetimeS = Number(answer?.expires_in ?? LIFETIME_S);
+    throw new PermanentError("the response has no access_token");
+  const lifetimeS = Number(response?.expires_in ?? LIFETIME_S);
   return { value, lifetimeMs: (lifetimeS > 0 ? lifetimeS : LIFETIME_S) * 1000 };
 }

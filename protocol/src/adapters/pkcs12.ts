@@ -1,10 +1,11 @@
-// Reads key stores of the format PKCS#12 (RFC 7292), as keytool and openssl write them today: their parts are
-// plain, or encrypted by a password with PBKDF2 and AES (PBES2). Node itself reads none that holds certificates alone.
+// Reads PKCS#12 key stores (RFC 7292) from current versions of keytool and openssl. Their parts are
+// either unencrypted or encrypted with PBKDF2 and AES (PBES2). Node can't read a store that holds
+// only certificates.
 
 import type { Der } from "../base/der.ts";
 import { DerError, integerOf, objectIdOf, partOf, partsOf, readDer, Tag } from "../base/der.ts";
 
-/** As DER. */
+/** Keys and certificates, DER-encoded. */
 export type Pkcs12 = {
   readonly keys: readonly { readonly bytes: Uint8Array; readonly isEncrypted: boolean }[];
   readonly certificates: readonly Uint8Array[];
@@ -26,7 +27,7 @@ const ciphers: ReadonlyMap<string, readonly [name: string, keyBytes: number]> = 
   ["2.16.840.1.101.3.4.1.42", ["aes-256-cbc", 32]],
 ]);
 
-/** Throws a `DerError` that says what is wrong with the store or the password. */
+/** Throws a `DerError` if the store or the password is invalid. */
 export function readPkcs12(bytes: Uint8Array, password: string): Pkcs12 {
   const keys: { bytes: Uint8Array; isEncrypted: boolean }[] = [];
   const certificates: Uint8Array[] = [];
@@ -45,7 +46,7 @@ export function readPkcs12(bytes: Uint8Array, password: string): Pkcs12 {
   return { keys, certificates };
 }
 
-/** What stands behind the kind of something, under a tag of its own. */
+/** Returns the explicitly tagged value that follows a type identifier. */
 function contentOf(kindAndContent: Der): Der {
   return readDer(partOf(kindAndContent, 1, 0xa0).content);
 }
@@ -55,7 +56,7 @@ function decrypted(encryptedData: Der, password: string): Uint8Array {
   const [, algorithm, content] = partsOf(info);
   if (algorithm === undefined || content === undefined) throw new DerError("a part is missing");
   if (objectIdOf(partOf(algorithm, 0, Tag.OBJECT_ID)) !== PBES2) {
-    throw new DerError("it is encrypted in an old way, which is not read any more");
+    throw new DerError("it uses a legacy encryption algorithm, which isn't supported");
   }
   const [derivation, encryption] = partsOf(partOf(algorithm, 1, Tag.SEQUENCE));
   const parameters = partsOf(partOf(derivation!, 1, Tag.SEQUENCE));
@@ -63,7 +64,7 @@ function decrypted(encryptedData: Der, password: string): Uint8Array {
   const digest = prf && digests.get(objectIdOf(partOf(prf, 0, Tag.OBJECT_ID)));
   const cipher = ciphers.get(objectIdOf(partOf(encryption!, 0, Tag.OBJECT_ID)));
   if (cipher === undefined || (prf !== undefined && digest === undefined)) {
-    throw new DerError("it is encrypted in a way that is not known here");
+    throw new DerError("it uses an unknown encryption algorithm");
   }
   const { pbkdf2Sync, createDecipheriv } = process.getBuiltinModule("node:crypto");
   const [name, keyBytes] = cipher;

@@ -1,21 +1,21 @@
-// The real Random port: the system's generator, drawn from in pages so that one number costs little.
+// The real Random port. It reads the system's generator a page at a time, so each number is cheap.
 
 import type { Random } from "../ports.ts";
 
-/** Loaded when the first number is drawn: no start has to wait for it. */
+/** Loads node:crypto on first use, to keep startup fast. */
 const fill = (into: Uint8Array<ArrayBuffer>): Uint8Array<ArrayBuffer> =>
   process.getBuiltinModule("node:crypto").randomFillSync(into);
 
 const PAGE_BYTES = 4096;
 
-/** More at a time is not worth a page. */
+/** Larger requests bypass the page. */
 const BYTES_OF_PAGE_MAX = 256;
 
 const page = new Uint8Array(PAGE_BYTES);
 const words = new DataView(page.buffer);
 let used = PAGE_BYTES;
 
-/** Where the next so many bytes of the page begin; nobody gets them twice. */
+/** Consumes `count` bytes of the page and returns their offset. */
 function draw(count: number): number {
   if (used + count > PAGE_BYTES) {
     fill(page);

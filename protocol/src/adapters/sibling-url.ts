@@ -1,5 +1,5 @@
-// Names a module beside the asking one for a worker thread: .ts where the sources run as they are,
-// .cjs in the published package, where threads run scripts (tools/build.ts).
+// Returns the URL of a worker thread's module next to the calling one: .ts when running from
+// source, and .cjs in the published package (tools/build.ts).
 
 export function siblingUrl(importMetaUrl: string, name: string): string {
   const extension = importMetaUrl.endsWith(".ts") ? ".ts" : ".cjs";

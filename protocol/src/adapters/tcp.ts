@@ -12,15 +12,15 @@ import type { Fault, Outcome } from "../base/outcome.ts";
 import { failure, success } from "../base/outcome.ts";
 import { clearTimeout, setTimeout } from "../base/timers.ts";
 import type { Connection, ConnectionEvents, Dialer, SocketAddress } from "../ports.ts";
-import { socketFault } from "./fault-codes.ts";
+import { socketFault } from "./socket-fault.ts";
 
-/** How long a peer that has ended its side may take to read what was written to it. */
+/** How long a peer that has ended its side may take to read the pending writes. */
 const LINGER_MS = 5_000;
 
 const nothing = new Uint8Array(0);
-const nobody: ConnectionEvents = { bytes: () => {}, drained: () => {}, closed: () => {} };
+const noEvents: ConnectionEvents = { bytes: () => {}, drained: () => {}, closed: () => {} };
 
-/** By the certificate of whoever is there. */
+/** The peer's identity, according to its certificate. */
 type Certified = Pick<Connection, "certifiedName" | "certifiedNode">;
 
 export const socketOptions = { noDelay: true, keepAlive: true, keepAliveInitialDelay: 60_000 };
@@ -33,27 +33,26 @@ export function plainAddress(address: string): string {
 }
 
 /** Inspects a connection's first bytes, and returns true if it has taken the socket over. */
-type Door = { takes(socket: Socket, first: Uint8Array): boolean };
+type Interceptor = { takes(socket: Socket, first: Uint8Array): boolean };
 
 export class TcpConnection implements Connection {
   readonly remote: SocketAddress;
   readonly local: SocketAddress;
   readonly certifiedName: string | null;
   readonly certifiedNode?: number;
-  /** It may turn out to be for this one. */
-  private readonly door: Door | undefined;
+  private readonly interceptor: Interceptor | undefined;
   private readonly socket: Socket;
-  private events: ConnectionEvents = nobody;
+  private events: ConnectionEvents = noEvents;
   private ended = false;
   private destroyed = false;
   private waitsToDrain = false;
   private fault: Outcome<null> = success(null);
 
-  constructor(socket: Socket, { certifiedName, certifiedNode }: Certified = {}, door?: Door) {
+  constructor(socket: Socket, { certifiedName, certifiedNode }: Certified = {}, interceptor?: Interceptor) {
     this.socket = socket;
     this.certifiedName = certifiedName ?? null;
     if (certifiedNode !== undefined) this.certifiedNode = certifiedNode;
-    this.door = door;
+    this.interceptor = interceptor;
     this.remote = { host: plainAddress(socket.remoteAddress ?? ""), port: socket.remotePort ?? 0 };
     this.local = { host: plainAddress(socket.localAddress ?? ""), port: socket.localPort ?? 0 };
     socket.on("error", (error) => (this.fault = socketFault(error)));
@@ -61,17 +60,17 @@ export class TcpConnection implements Connection {
     socket.on("close", () => this.closed());
   }
 
-  tell(events: ConnectionEvents): void {
+  attach(events: ConnectionEvents): void {
     this.events = events;
-    const hear = (chunk: Buffer): void => {
+    const onData = (chunk: Buffer): void => {
       if (!this.destroyed) events.bytes(ownBytes(chunk));
     };
-    const { socket, door } = this;
-    if (door === undefined) return void socket.on("data", hear);
+    const { socket, interceptor } = this;
+    if (interceptor === undefined) return void socket.on("data", onData);
     socket.once("data", (first: Buffer) => {
-      if (door.takes(socket, first)) return this.closed();
-      socket.on("data", hear);
-      hear(first);
+      if (interceptor.takes(socket, first)) return this.closed();
+      socket.on("data", onData);
+      onData(first);
     });
   }
 
@@ -87,7 +86,7 @@ export class TcpConnection implements Connection {
     for (const chunk of chunks) socket.write(chunk);
     if (last > 0) socket.uncork();
     if (socket.writableLength === 0) return;
-    // Only what could not leave at once is worth a callback, which costs a tick of its own.
+    // A callback costs an extra tick, so only register one if the write was buffered.
     this.waitsToDrain = true;
     socket.write(nothing, this.afterWrite);
   }
@@ -118,7 +117,7 @@ export class TcpConnection implements Connection {
     this.events.drained();
   };
 
-  /** Node ends our side too (allowHalfOpen is off), which waits for what is still to be written. */
+  /** With `allowHalfOpen` off, Node ends our side too, but waits for the pending writes. */
   private peerEnded(): void {
     this.ended = true;
     if (this.socket.writableLength === 0) return;
@@ -129,18 +128,18 @@ export class TcpConnection implements Connection {
   private closed(): void {
     this.destroyed = true;
     const { events } = this;
-    this.events = nobody;
+    this.events = noEvents;
     events.closed(this.fault);
   }
 }
 
-/** Node reads into buffers of their own; should that ever change, the promise stays. */
+/** Node gives each chunk its own buffer today. This copies the chunk if that ever changes. */
 function ownBytes(chunk: Buffer): Uint8Array {
   const whole = chunk.byteLength === chunk.buffer.byteLength;
   return whole ? new Uint8Array(chunk.buffer) : new Uint8Array(chunk);
 }
 
-/** Node reads to where it is told to on plain sockets only. */
+/** Node supports reading into a caller's buffer on plain sockets only. */
 function readingTo(events: ConnectionEvents): Pick<SocketConstructorOpts, "onread"> {
   if (events.room === undefined) return {};
   const buffer = (): Uint8Array => events.room!();
@@ -175,12 +174,12 @@ function connect(...[to, events, withinMs = Infinity, tls]: Parameters<Dialer["c
     leave();
     const connection = new TcpConnection(current, certified);
     events.opened(connection);
-    connection.tell(events);
+    connection.attach(events);
   };
   listen();
   if (tls === undefined) return void socket.once("connect", () => opened());
   socket.once("connect", () => {
-    void import("./tls-dial.ts").then(({ secure, nodeThere }) => {
+    void import("./tls-dial.ts").then(({ secure, peerNode }) => {
       if (socket.destroyed) return;
       leave();
       const secured = secure(socket, to.host, tls);
@@ -189,10 +188,10 @@ function connect(...[to, events, withinMs = Infinity, tls]: Parameters<Dialer["c
         listen();
         return void socket.destroy();
       }
-      const answers = secured.value;
-      current = answers;
+      const tlsSocket = secured.value;
+      current = tlsSocket;
       listen();
-      current.once("secureConnect", () => opened(nodeThere(answers, tls)));
+      current.once("secureConnect", () => opened(peerNode(tlsSocket, tls)));
     });
   });
 }

@@ -1,6 +1,4 @@
-// TLS on a connection that this side has begun.
-//
-// Loaded by the first connection that uses TLS.
+// TLS for outgoing connections. Loaded by the first connection that needs it.
 
 import { isIP } from "node:net";
 import type { Socket } from "node:net";
@@ -12,12 +10,12 @@ import { failure, success } from "../base/outcome.ts";
 import type { TlsDialOptions } from "../base/tls-settings.ts";
 import { readStore } from "./key-store.ts";
 
-/** What was read last and made sense, where it is shown or believed more than once. */
+/** The last valid context for each set of options. */
 const contexts = new WeakMap<TlsDialOptions, SecureContext>();
 
-/** The handshake begins; a fault: what this side was to show or to believe cannot be read. */
-export function secure(socket: Socket, dialled: string, tls: TlsDialOptions): Outcome<TLSSocket> {
-  const host = tls.hostToName ?? dialled;
+/** Starts the handshake. Returns a fault if the key store or trust store can't be read. */
+export function secure(socket: Socket, dialed: string, tls: TlsDialOptions): Outcome<TLSSocket> {
+  const host = tls.hostToName ?? dialed;
   try {
     const secureContext = dialContext(tls);
     if (tls.isNode === true) socket.write(NODE_TLS_BEGINS);
@@ -26,7 +24,6 @@ export function secure(socket: Socket, dialled: string, tls: TlsDialOptions): Ou
         socket,
         secureContext,
         ...(isIP(host) === 0 ? { servername: host } : {}),
-        // Asked for the name even where the socket alone knows it.
         ...(tls.believesAnybody === true ? { rejectUnauthorized: false } : {}),
         ...(tls.checksHost ? { host } : { checkServerIdentity: () => undefined }),
       }),
@@ -36,10 +33,13 @@ export function secure(socket: Socket, dialled: string, tls: TlsDialOptions): Ou
   }
 }
 
-/** Files may be replaced at any time; one that cannot be used does not keep this side from going on with the old one. */
+/**
+ * Rereads the files, which can be replaced at any time. If they are unusable, it keeps the last
+ * valid context.
+ */
 export function dialContext(tls: TlsDialOptions): SecureContext {
   try {
-    const context = createSecureContext(shownAndBelieved(tls));
+    const context = createSecureContext(contextOptions(tls));
     contexts.set(tls, context);
     return context;
   } catch (error) {
@@ -49,8 +49,8 @@ export function dialContext(tls: TlsDialOptions): SecureContext {
   }
 }
 
-/** Which node has answered, where one is meant to. */
-export function nodeThere(
+/** Returns the node id in the server's certificate, if a node was expected. */
+export function peerNode(
   socket: TLSSocket,
   { isNode }: TlsDialOptions,
 ): { certifiedNode?: number } {
@@ -59,7 +59,7 @@ export function nodeThere(
   return certifiedNode === null ? {} : { certifiedNode };
 }
 
-function shownAndBelieved({ authorities, own }: TlsDialOptions): SecureContextOptions {
+function contextOptions({ authorities, own }: TlsDialOptions): SecureContextOptions {
   const ca = authorities === null ? {} : { ca: [...readStore(authorities, null).certificates] };
   if (own === undefined) return ca;
   const { key, certificates, keyPassword } = own;

@@ -1,7 +1,7 @@
-// Assertions stay on in production. A failed one is a bug of ours, never bad input or a failing
-// device, and it ends the process: a half-right node is worse than a stopped one.
+// Assertions stay on in production. A failed assertion is a bug in Gofka, never bad input or a
+// failing device. It ends the process, because a node in an inconsistent state could corrupt data.
 
-/** A broken promise inside Gofka itself. Nothing but the process entry may catch it. */
+/** A violated internal invariant. Only the process entry point may catch it. */
 export class AssertionFailed extends Error {
   override readonly name = "AssertionFailed";
 }
@@ -10,7 +10,7 @@ export function assert(condition: unknown, message: string): asserts condition {
   if (!condition) throw new AssertionFailed(message);
 }
 
-/** For the branch that the types say cannot be reached. */
+/** Marks a branch that the types rule out. */
 export function unreachable(value: never, message = "unreachable"): never {
   throw new AssertionFailed(`${message}: ${String(value)}`);
 }

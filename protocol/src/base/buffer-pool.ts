@@ -1,32 +1,33 @@
-// Buffers that are used again and again. A fresh megabyte for every request or answer costs its
-// zeroing, its page faults and a share of the garbage collector's time, which together were more than
-// all the rest of a produce or a fetch; a buffer given back costs nothing.
+// A pool of reusable buffers. Allocating a megabyte per request or response costs zeroing, page
+// faults and garbage collection, which together took longer than the rest of a produce or fetch.
 //
-// Whoever gives one back promises that nobody looks at its bytes any more. Its first bytes are
-// overwritten at once, so that a broken promise shows as a wrong checksum and not once in a while.
+// A buffer must not be read after it's given back. The pool overwrites its first bytes immediately,
+// so a violation shows up reliably as a checksum error.
 
 import { uninitialized } from "./bytes.ts";
 
-/** What is written over the head of a buffer that was given back. */
+/** Fill byte for the start of a returned buffer. */
 export const POISON = 0xdb;
 const POISONED_BYTES = 64;
 /**
- * From here on a larger buffer is taken rather than a fresh one: what is not needed of it costs nothing new.
- * Up to twice as large, since whoever counts what is lent counts what was asked for.
+ * Requests of at least this size may reuse a larger buffer. The buffer is at most twice as large,
+ * because callers account for the requested size only.
  */
 const LARGE_BYTES = 1024 * 1024;
 const LARGER_TIMES_MAX = 2;
 
-/** Four sizes to an octave: at most a quarter of a buffer is never used. */
+/** Rounds up to one of four sizes per power of two, which wastes at most a quarter of a buffer. */
 function roomFor(length: number): number {
   const step = 2 ** Math.max(10, Math.floor(Math.log2(length)) - 2);
   return Math.ceil(length / step) * step;
 }
 
 type BufferPoolOptions = {
-  /** How much of the head of a buffer that was given back is overwritten. */
+  /** Number of bytes to overwrite at the start of a returned buffer. */
   readonly poisonedBytes?: number;
-  /** What is lent at present: so much less is kept when another buffer has to be made. */
+  /**
+   * Returns the bytes currently in use. The pool's limit shrinks by that amount when it allocates.
+   */
   readonly lentBytes?: () => number;
 };
 
@@ -34,13 +35,12 @@ export class BufferPool {
   readonly #keptBytesMax: number;
   readonly #poisonedBytes: number;
   readonly #lentBytes: () => number;
-  /** By size; the size that was given back last is the last. No list is empty. */
+  /** Free buffers by size, with the most recently returned size last. No list is empty. */
   readonly #free = new Map<number, Uint8Array<ArrayBuffer>[]>();
   #keptBytes = 0;
-  /** So many have lain here unused since `freeUnused` was last called. */
+  /** Bytes that have stayed in the pool since the last `freeUnused`. */
   #unusedBytes = 0;
 
-  /** Keeps at most so many bytes for later. */
   constructor(keptBytesMax: number, options: BufferPoolOptions = {}) {
     this.#keptBytesMax = keptBytesMax;
     this.#poisonedBytes = options.poisonedBytes ?? POISONED_BYTES;
@@ -51,7 +51,7 @@ export class BufferPool {
     return this.#keptBytes;
   }
 
-  /** `length` bytes of any content. */
+  /** Returns `length` uninitialized bytes. */
   take(length: number): Uint8Array<ArrayBuffer> {
     const size = this.#sizeFor(length);
     if (size !== undefined) return this.#takeFree(size).subarray(0, length);
@@ -59,12 +59,14 @@ export class BufferPool {
     return uninitialized(roomFor(length)).subarray(0, length);
   }
 
-  /** Whether `take` would allocate nothing. */
+  /** Returns true if `take` wouldn't allocate. */
   hasRoomFor(length: number): boolean {
     return this.#sizeFor(length) !== undefined;
   }
 
-  /** A buffer that `take` gave, and nobody needs any more. One that has moved to another thread is gone. */
+  /**
+   * Returns a buffer from `take` to the pool. Ignores one that was transferred to another thread.
+   */
   giveBack(buffer: ArrayBuffer): void {
     if (buffer.byteLength === 0) return;
     const whole = new Uint8Array(buffer);
@@ -72,8 +74,8 @@ export class BufferPool {
     const room = whole.length;
     if (room > this.#keptBytesMax) return void buffer.transfer(0);
     const free = this.#free.get(room) ?? [];
-    // Sizes that were in use once make room for those that are now: else they would fill the pool for
-    // good, and every buffer from then on would be a fresh one.
+    // Evict the least recently used sizes first. Otherwise obsolete sizes would fill the pool, and
+    // every `take` would allocate.
     this.#free.delete(room);
     free.push(whole);
     this.#free.set(room, free);
@@ -81,13 +83,13 @@ export class BufferPool {
     this.#shrinkTo(this.#keptBytesMax);
   }
 
-  /** Frees what nobody has needed since the last call, except for `keptBytes` of it. */
+  /** Frees the buffers that were unused since the last call, but keeps at least `keptBytes`. */
   freeUnused(keptBytes: number): void {
     this.#shrinkTo(Math.max(keptBytes, this.#keptBytes - this.#unusedBytes));
     this.#unusedBytes = this.#keptBytes;
   }
 
-  /** Freed at once: the garbage collector would be called for little else. */
+  /** Frees memory immediately instead of waiting for the garbage collector. */
   #shrinkTo(keptBytes: number): void {
     while (this.#keptBytes > keptBytes) {
       const [oldestSize] = this.#free.keys();
@@ -95,7 +97,7 @@ export class BufferPool {
     }
   }
 
-  /** Of what is kept, the size that serves `length` best; undefined: none does. */
+  /** Returns the best free size for `length`, if there is one. */
   #sizeFor(length: number): number | undefined {
     const room = roomFor(length);
     if (this.#free.has(room)) return room;

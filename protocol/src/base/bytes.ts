@@ -1,6 +1,6 @@
-// Bytes as plain arrays of them.
+// Helpers for byte arrays.
 
-/** As `joined`, but the only part is not copied. */
+/** Like `joined`, but returns a single part without copying it. */
 export function inOne(parts: readonly Uint8Array[]): Uint8Array {
   const [only] = parts;
   return only !== undefined && parts.length === 1 ? only : joined(parts);
@@ -14,7 +14,7 @@ export function isSame(one: Uint8Array, other: Uint8Array): boolean {
   return Buffer.compare(one, other) === 0;
 }
 
-/** One behind the other, in new bytes. */
+/** Concatenates the parts into a new array. */
 export function joined(parts: readonly Uint8Array[]): Uint8Array<ArrayBuffer> {
   const whole = new Uint8Array(lengthOf(parts));
   let at = 0;
@@ -25,14 +25,16 @@ export function joined(parts: readonly Uint8Array[]): Uint8Array<ArrayBuffer> {
   return whole;
 }
 
-/** For who fills them whole: not zeroed, and not of the slab that small buffers of Node share. */
+/**
+ * Allocates without zeroing, outside of Node's shared buffer pool. The caller must fill every byte.
+ */
 export function uninitialized(length: number): Uint8Array<ArrayBuffer> {
   return new Uint8Array(Buffer.allocUnsafeSlow(length).buffer);
 }
 
 /**
- * Frees a used up chunk at once, if its buffer holds nothing else. Left to the garbage collector, those of a fast
- * sender are tens of megabytes of memory that nobody needs, and holes in the allocator's arena when they go.
+ * Frees a consumed chunk immediately if it spans its whole buffer. With a fast sender, waiting for
+ * the garbage collector wastes tens of megabytes and fragments the allocator's arena.
  */
 export function release(chunk: Uint8Array): void {
   const { buffer } = chunk;

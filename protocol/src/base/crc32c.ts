@@ -1,9 +1,9 @@
-// CRC-32C (Castagnoli) in plain JavaScript, eight bytes a step. For inputs so small that a call into
-// native code costs more than the sum itself; codec/crc32c.ts chooses.
+// CRC-32C (Castagnoli) in plain JavaScript, eight bytes at a time. `codec/crc32c.ts` uses it for
+// small inputs, where a native call costs more than the checksum.
 
 const polynomial = 0x82f63b78; // 0x1EDC6F41 with its bits reversed
 
-/** Eight tables of 256: table k moves a byte past k further zero bytes ("slicing by 8"). */
+/** Eight tables of 256 entries. Table k advances a byte past k zero bytes ("slicing by 8"). */
 const tables = makeTables();
 
 function makeTables(): Int32Array {
@@ -22,7 +22,10 @@ function makeTables(): Int32Array {
   return made;
 }
 
-/** The checksum of `bytes[start, end)`, unsigned. `seed`: the checksum of what came before. */
+/**
+ * Returns the unsigned checksum of `bytes[start, end)`. `seed` is the checksum of the preceding
+ * bytes.
+ */
 export function crc32cOf(bytes: Uint8Array, start = 0, end = bytes.length, seed = 0): number {
   const table = tables;
   let crc = ~seed;

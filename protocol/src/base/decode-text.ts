@@ -1,12 +1,12 @@
-// Text files as editors and shells save them: UTF-8 with or without a byte order mark, UTF-16 from
-// Notepad and PowerShell's `>`, and lines in an old code page. Whoever reads a file that people write
-// decodes it here.
+// Decodes text files as editors and shells save them: UTF-8 with or without a byte order mark,
+// UTF-16 from Notepad and PowerShell's `>`, and lines in a legacy code page. Use it for every
+// hand-written file.
 
 export type DecodedText = {
   readonly text: string;
   /**
-   * The numbers of the lines, from 1 on, that are no UTF-8. They have been read as Windows-1252, of which
-   * ISO-8859-1 is a part; whether that is right, only somebody who knows the file can say.
+   * Numbers of the lines that aren't valid UTF-8, starting at 1. They were decoded as Windows-1252
+   * (a superset of ISO-8859-1), which is only a guess.
    */
   readonly legacyLines: readonly number[];
 };
@@ -29,7 +29,7 @@ export function decodeText(bytes: Uint8Array): DecodedText {
   }
 }
 
-/** By its mark; without one, by the zeros that every other byte of plain letters is there. */
+/** Detects UTF-16 by its byte order mark, or by the zero bytes in ASCII characters. */
 function wideEncodingOf(bytes: Uint8Array): "utf-16le" | "utf-16be" | undefined {
   const [a, b, c, d] = bytes;
   if (a === 0xff && b === 0xfe) return "utf-16le";
@@ -40,7 +40,7 @@ function wideEncodingOf(bytes: Uint8Array): "utf-16le" | "utf-16be" | undefined 
   return undefined;
 }
 
-/** Each line by itself: one that somebody has pasted in does not spoil the others. */
+/** Decodes line by line, so one pasted line in another encoding doesn't garble the rest. */
 function decodeLines(bytes: Uint8Array): DecodedText {
   const pieces: string[] = [];
   const legacyLines: number[] = [];
@@ -59,7 +59,7 @@ function decodeLines(bytes: Uint8Array): DecodedText {
   return { text: pieces.join(""), legacyLines };
 }
 
-/** Behind the line feed, the carriage return, or both. */
+/** Returns the position after the next LF, CR or CRLF. */
 function endOfLine(bytes: Uint8Array, from: number): number {
   for (let at = from; at < bytes.length; at++) {
     if (bytes[at] === LINE_FEED) return at + 1;

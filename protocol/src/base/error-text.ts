@@ -1,12 +1,12 @@
-// What an error says. Of a host that has several addresses, as `localhost` has on most machines, Node.js tells what has become
-// of each, and nothing of the whole.
+// Extracts a readable message from an error. When a host has several addresses, as `localhost`
+// usually does, Node.js throws an `AggregateError` whose own message is empty.
 
 import { bootstrapAddress } from "./bootstrap-address.ts";
 
 type Fields = Partial<AggregateError> & { readonly address?: unknown; readonly port?: unknown };
 
 export function errorText(error: unknown): string {
-  // Those of Node.js itself are no `Error` to programs that a test runner has put into a world of their own.
+  // Node's own errors fail `instanceof Error` inside a test runner's sandbox.
   const { message, errors = [], address, port } = Object(error) as Fields;
   if (typeof message !== "string") return String(error);
   if (message === "" && errors.length > 0) return errors.map(errorText).join(", ");

@@ -1,8 +1,8 @@
 // JSON without losing digits. `JSON.parse` rounds 9007199254740993 to ...992 and forgets the last digit of 1.10.
 // `parseExactJson` keeps the text of such numbers, and `JSON.stringify` prints it again.
 
-/** A number as text. `JSON.stringify` prints `rawJSON` as it stands. */
-// An interface, because TypeScript would take a type for any object with a text in it.
+/** A number kept as text. `JSON.stringify` prints `rawJSON` verbatim. */
+// An interface, because a type alias would be assignable to any record of strings.
 export interface RawNumber {
   readonly rawJSON: string;
 }
@@ -14,7 +14,7 @@ type Reviver = (
   context: { readonly source?: string },
 ) => unknown;
 
-// Node has both since version 21 (ECMAScript: JSON.parse source text access). TypeScript doesn't know them.
+// Available since Node 21 (JSON.parse source text access), but missing from TypeScript's types.
 const json = JSON as unknown as {
   readonly rawJSON: (text: string) => RawNumber;
   readonly isRawJSON: (value: unknown) => value is RawNumber;
@@ -25,15 +25,17 @@ export const rawNumber = json.rawJSON;
 export const isRawNumber = json.isRawJSON;
 
 /**
- * Matches every text with a number that `JSON.stringify` would print differently: at least 16 digits, a zero at the end of a
- * fraction, an exponent, six zeros behind the point, or -0. Some harmless texts match too.
+ * Matches any text with a number that `JSON.stringify` would print differently: at least 16 digits,
+ * a trailing zero in a fraction, an exponent, six zeros after the point, or -0. False positives are
+ * harmless.
  */
 const mayLoseDigits =
   /(?:^|[[:,\s])(?:-?\d[\d.]{15}|-?\d+\.\d*0(?!\d)|-?\d+(?:\.\d+)?[eE]|-?0\.0{6}|-0(?!\.))/;
 
 /**
- * Like `JSON.parse`, but `keep` decides what becomes of each number that is beyond 2^53 or would be printed differently.
- * By default it becomes a `RawNumber`. Throws a SyntaxError if the text isn't JSON.
+ * Like `JSON.parse`, but calls `keep` for each number that exceeds 2^53 or would be printed
+ * differently. By default such a number becomes a `RawNumber`. Throws a SyntaxError for invalid
+ * JSON.
  */
 export function parseExactJson(
   text: string,
@@ -48,13 +50,13 @@ export function parseExactJson(
   });
 }
 
-/** Whether two numbers in JSON's notation are equal, however many digits they have: 1.10 equals 1.1 and 11e-1. */
+/** Compares two JSON numbers exactly, at any precision: 1.10 equals 1.1 and 11e-1. */
 export function isSameNumber(a: string, b: string): boolean {
   const [first, second] = [normalForm(a), normalForm(b)];
   return first !== undefined && first === second;
 }
 
-/** Sign, digits without zeros at either end, and the power of ten. Undefined: the text isn't a number. */
+/** Returns the sign, significant digits and exponent, or undefined if the text isn't a number. */
 function normalForm(text: string): string | undefined {
   const parts = /^(-?)(0|[1-9]\d*)(?:\.(\d+))?(?:[eE]([+-]?\d{1,15}))?$/.exec(text);
   if (parts === null) return undefined;

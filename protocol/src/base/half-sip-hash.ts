@@ -1,14 +1,14 @@
-// HalfSipHash-2-4 with 64 bits of output (Aumasson, Bernstein): a keyed hash made of 32-bit operations
-// only, which is what JavaScript is quick at. Two of them under independent keys make 128 bits whose
-// collisions nobody can look for who does not know the keys: among n inputs two collide with a
-// probability of about n^2 / 2^129, whoever has chosen the inputs.
+// HalfSipHash-2-4 with 64 bits of output (Aumasson, Bernstein): a keyed hash that uses only 32-bit
+// operations, which are fast in JavaScript. Two hashes with independent keys give 128 bits. Without
+// the keys, an attacker can't search for collisions: among n inputs, the probability of one is
+// about n^2 / 2^129.
 //
-// Hot: reads allocate nothing.
+// Hot path: doesn't allocate.
 
 /** Two 32-bit halves of a key. */
 export type HashKey = readonly [number, number];
 
-/** Hashes `bytes[from, to)` and puts the two words of the hash at `words[at]` and `words[at + 1]`. */
+/** Hashes `bytes[from, to)` and writes the result to `words[at]` and `words[at + 1]`. */
 export function halfSipHash(
   bytes: Uint8Array,
   from: number,
@@ -23,7 +23,7 @@ export function halfSipHash(
   let v3 = 0x74656462 ^ key1;
   const length = to - from;
   const wholeEnd = to - (length & 3);
-  // The last word holds what is left of the input and the length's lowest byte.
+  // The last word holds the remaining input and the low byte of the length.
   let last = length << 24;
   for (let i = wholeEnd; i < to; i++) last |= bytes[i]! << (8 * (i - wholeEnd));
   for (let i = from; i <= wholeEnd; i += 4) {

@@ -1,4 +1,4 @@
-// Small non-cryptographic hashes: placement of actors, trace hashes.
+// A small non-cryptographic hash, used for actor placement and trace hashes.
 
 /** FNV-1a over the UTF-16 code units of a string; unsigned 32 bits. */
 export function fnv1a32(text: string): number {

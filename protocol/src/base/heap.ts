@@ -1,8 +1,8 @@
-// A binary min-heap whose ties come out in the order they went in: timers due at the same moment
-// and simulated events at the same time must have one order, always the same.
+// A binary min-heap that pops equal keys in insertion order. Timers and simulated events that are
+// due at the same time need a deterministic order.
 
 export class MinHeap<T> {
-  // Three arrays side by side instead of one of entry objects: nothing is allocated per push.
+  // Parallel arrays instead of entry objects, so a push doesn't allocate.
   readonly #keys: number[] = [];
   readonly #orders: number[] = [];
   readonly #values: T[] = [];
@@ -20,7 +20,7 @@ export class MinHeap<T> {
     this.#values.push(value);
     while (at > 0) {
       const parent = (at - 1) >> 1;
-      // A newcomer is the youngest of its key: only a strictly greater parent yields.
+      // The new entry is the latest with its key, so it only passes a strictly greater parent.
       if (this.#keys[parent]! <= key) break;
       this.#move(parent, at);
       at = parent;
@@ -28,7 +28,7 @@ export class MinHeap<T> {
     this.#put(at, key, order, value);
   }
 
-  /** The least key; `undefined` when empty. */
+  /** Returns the smallest key, or undefined if the heap is empty. */
   peekKey(): number | undefined {
     return this.#keys[0];
   }
@@ -37,7 +37,7 @@ export class MinHeap<T> {
     return this.#values[0];
   }
 
-  /** Takes out the value with the least key, of equal keys the one pushed first. */
+  /** Removes and returns the value with the smallest key. */
   pop(): T | undefined {
     const top = this.#values[0];
     const key = this.#keys.pop();

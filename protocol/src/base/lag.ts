@@ -1,6 +1,6 @@
-// How far a consumer group is behind in a partition.
+// Consumer lag in one partition.
 
-/** Records that a group can still read. It may have committed an offset below the log's start, or beyond its end. */
+/** Counts the records that a group can still read. Its committed offset may be outside the log. */
 export function lagOf(committed: number, logStart: number, end: number): number {
   return Math.max(0, end - Math.max(committed, logStart));
 }

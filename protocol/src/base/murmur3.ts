@@ -1,7 +1,7 @@
-// MurmurHash3 with 128 bits, in its variant for 64-bit machines. A 64-bit number is two halves here, since big integers
-// take ten times as long; each step leaves its result in `high` and `low`.
+// MurmurHash3, x64 128-bit variant. BigInt is ten times slower, so each 64-bit number is split into
+// two halves, and each step leaves its result in `high` and `low`.
 //
-// Hot.
+// Hot path.
 
 let high = 0;
 let low = 0;
@@ -26,20 +26,20 @@ function add(aHigh: number, aLow: number, bHigh: number, bLow: number): void {
   low = sum | 0;
 }
 
-/** To the left, by 1 to 31 bits. */
+/** Rotates left by 1 to 31 bits. */
 function rotate(aHigh: number, aLow: number, by: number): void {
   high = (aHigh << by) | (aLow >>> (32 - by));
   low = (aLow << by) | (aHigh >>> (32 - by));
 }
 
-/** Spreads each bit over all others. */
+/** The finalization mix (`fmix64`). */
 function finish(aHigh: number, aLow: number): void {
   multiply(aHigh, aLow ^ (aHigh >>> 1), 0xff51afd7, 0xed558ccd);
   multiply(high, low ^ (high >>> 1), 0xc4ceb9fe, 0x1a85ec53);
   low ^= high >>> 1;
 }
 
-/** A half of a block becomes part of the first half of the hash. */
+/** Mixes the first half of a block (`k1`). */
 function mixFirst(partHigh: number, partLow: number): void {
   multiply(partHigh, partLow, 0x87c37b91, 0x114253d5);
   rotate(high, low, 31);
@@ -48,12 +48,12 @@ function mixFirst(partHigh: number, partLow: number): void {
 
 function mixSecond(partHigh: number, partLow: number): void {
   multiply(partHigh, partLow, 0x4cf5ad43, 0x2745937f);
-  // By 33 bits: the halves change places.
+  // Rotates by 33 bits: swap the halves, then rotate by 1.
   rotate(low, high, 1);
   multiply(high, low, 0x87c37b91, 0x114253d5);
 }
 
-/** Up to four bytes, the first one lowest. */
+/** Reads up to four bytes. Bytes past the end are zero. */
 function littleEndian(bytes: Uint8Array, at: number): number {
   return (
     (bytes[at] ?? 0) |
@@ -63,7 +63,7 @@ function littleEndian(bytes: Uint8Array, at: number): number {
   );
 }
 
-/** 16 bytes, both halves with their highest byte first. */
+/** Returns the 16-byte hash as two big-endian halves. */
 export function murmur3(bytes: Uint8Array, seed: number): Uint8Array {
   let [high1, low1, high2, low2] = [0, seed, 0, seed];
   const length = bytes.byteLength;

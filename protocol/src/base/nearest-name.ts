@@ -1,9 +1,9 @@
-// Which of some names somebody may have meant who typed one that does not exist.
+// Suggests the name that a user probably meant ("did you mean ...?").
 
-/** Of these the shortest that says something by itself. */
+/** Minimum length for a prefix or suffix to match. */
 const PART_LENGTH = 3;
 
-/** Undefined: none is near enough to be a slip. Case, dashes and dots make no difference. */
+/** Returns undefined if no name is close enough. Ignores case and punctuation. */
 export function nearestName(name: string, known: readonly string[]): string | undefined {
   const wanted = bare(name.slice(0, 100));
   let best: string | undefined;
@@ -21,7 +21,7 @@ function bare(name: string): string {
   return name.toLowerCase().replace(/[^\p{L}\d]/gu, "");
 }
 
-/** A name that is cut short, or says more than it need, is as near as one with a wrong letter. */
+/** Edit distance, except that a prefix or suffix of the other name is one edit away. */
 function distanceTo(wanted: string, known: string): number {
   const distance = editDistance(wanted, known);
   const [short, long] = wanted.length < known.length ? [wanted, known] : [known, wanted];

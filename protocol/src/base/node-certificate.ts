@@ -1,19 +1,19 @@
-// What makes a certificate that of a node: a URI among its names has the node's id. Clients' certificates have none,
-// whoever has signed them.
+// Node certificates carry the node's id in a `subjectAltName` URI. A certificate without that URI
+// belongs to a client, regardless of its issuer.
 
 import type { Der } from "./der.ts";
 import { DerError, objectIdOf, partsOf, readDer, Tag } from "./der.ts";
 
-const NAMES = "2.5.29.17";
+const SUBJECT_ALT_NAME = "2.5.29.17";
 const URI = 0x86;
 const EXTENSIONS = 0xa3;
 
-/** To be one of the certificate's `subjectAltName`s. */
+/** Returns the `subjectAltName` URI that identifies a node. */
 export function nodeUri(nodeId: number): string {
   return `gofka://node/${nodeId}`;
 }
 
-/** Null: it is no node's; nor is one that would do for several. */
+/** Returns null unless the certificate names exactly one node. */
 export function nodeIdIn(certificate: Uint8Array): number | null {
   try {
     const ids = uris(certificate).flatMap((uri) => {
@@ -27,19 +27,21 @@ export function nodeIdIn(certificate: Uint8Array): number | null {
   }
 }
 
-/** What is wrong with the certificate of whoever says that it is this node; null: nothing. */
-export function certificateDoubt(said: number, certified: number | null): string | null {
-  if (certified === said) return null;
+/**
+ * Returns an error message if a peer's certificate doesn't match its claimed node id, or else null.
+ */
+export function certificateDoubt(claimed: number, certified: number | null): string | null {
+  if (certified === claimed) return null;
   return certified === null
-    ? `says that it is node ${said}, and shows no certificate of a node`
-    : `says that it is node ${said}, and its certificate is that of node ${certified}`;
+    ? `claims to be node ${claimed}, but has no node certificate`
+    : `claims to be node ${claimed}, but its certificate belongs to node ${certified}`;
 }
 
 function uris(certificate: Uint8Array): readonly string[] {
   const [signed] = partsOf(readDer(certificate));
   const extensions = signed && partsOf(signed).find(({ tag }) => tag === EXTENSIONS);
   if (extensions === undefined) return [];
-  const names = partsOf(partsOf(extensions)[0]!).filter((each) => isNames(each));
+  const names = partsOf(partsOf(extensions)[0]!).filter((each) => isSubjectAltName(each));
   return names.flatMap((each) => {
     const value = partsOf(each).at(-1)!;
     return partsOf(readDer(value.content)).flatMap(({ tag, content }) =>
@@ -48,9 +50,9 @@ function uris(certificate: Uint8Array): readonly string[] {
   });
 }
 
-function isNames(extension: Der): boolean {
+function isSubjectAltName(extension: Der): boolean {
   const [id] = partsOf(extension);
-  return id?.tag === Tag.OBJECT_ID && objectIdOf(id) === NAMES;
+  return id?.tag === Tag.OBJECT_ID && objectIdOf(id) === SUBJECT_ALT_NAME;
 }
 
 /** A node sends these bytes before its TLS handshake. No Kafka frame or handshake starts with them. */

@@ -1,4 +1,4 @@
-// A binary heap in whatever order is asked for: the least value comes out first. For numbers `heap.ts` is faster.
+// A binary min-heap with a custom comparison. For numeric keys, `heap.ts` is faster.
 
 export class OrderedHeap<T> {
   readonly #isBefore: (a: T, b: T) => boolean;

@@ -1,13 +1,12 @@
-// What came of something that may fail for reasons outside the program: a disk, a peer, a deadline.
-// Such faults are plain data, so they survive msgpack and a change of worker, and a caller cannot
-// forget that they exist.
+// The result of an operation that can fail for external reasons: a disk, a peer, a deadline. Faults
+// are plain data, so they can cross threads as msgpack, and the types force callers to handle them.
 
-/** Why an operation did not happen. Disk faults carry the errno name the system gave. */
+/** Why an operation failed. System errors use the errno name. */
 export type FaultCode =
-  | "timeout" // no answer within the deadline; it may still have happened
-  | "mailboxFull" // the receiver's bound was reached; it did not happen
-  | "stopped" // the receiver, or its whole worker, ended before it answered
-  | "noSuchActor" // nobody lives at that address
+  | "timeout" // no reply before the deadline; the operation may still have happened
+  | "mailboxFull" // the receiver's mailbox is full; the operation didn't happen
+  | "stopped" // the receiver or its worker stopped before replying
+  | "noSuchActor" // there is no actor at that address
   | "EIO"
   | "ENOSPC"
   | "ENOENT"
@@ -15,7 +14,7 @@ export type FaultCode =
   | "EACCES"
   | "EROFS"
   | "EMFILE"
-  | "EAGAIN" // the system had no memory for it, or was interrupted; it did not happen
+  | "EAGAIN" // out of memory or interrupted; the operation didn't happen
   | "ENOTEMPTY"
   | "EINVAL"
   | "EADDRINUSE"
@@ -23,9 +22,9 @@ export type FaultCode =
   | "ECONNREFUSED"
   | "ECONNRESET"
   | "EPIPE"
-  | "corrupt" // bytes that do not hold what their checksum or header says
-  | "tooLarge" // a result would pass the bound that the caller gave
-  | "refused"; // the other side understood and said no; `detail` says why
+  | "corrupt" // the bytes don't match their checksum or header
+  | "tooLarge" // the result would exceed the caller's limit
+  | "refused"; // the other side rejected the request; `detail` says why
 
 export type Fault = { readonly ok: false; readonly fault: FaultCode; readonly detail: string };
 export type Success<T> = { readonly ok: true; readonly value: T };
@@ -40,8 +39,8 @@ export function failure(fault: FaultCode, detail: string): Fault {
 }
 
 /**
- * Carries a fault up through the generators of one routine. The runtime turns it back into a plain
- * `Fault` at the routine's end, so it never crosses a mailbox.
+ * Propagates a fault through the generators of one routine. The runtime converts it back to a plain
+ * `Fault` when the routine ends, so it never crosses a mailbox.
  */
 export class FaultRaised extends Error {
   override readonly name = "FaultRaised";
@@ -52,7 +51,7 @@ export class FaultRaised extends Error {
   }
 }
 
-/** The value of a success; raises the fault otherwise. For use inside routines only. */
+/** Returns the value, or throws the fault. Use it only inside routines. */
 export function need<T>(outcome: Outcome<T>): T {
   if (outcome.ok) return outcome.value;
   throw new FaultRaised(outcome);

@@ -1,11 +1,11 @@
-// The SQLite that is part of Node.js.
+// Loads Node's built-in SQLite.
 
 import type * as Sqlite from "node:sqlite";
 
 /** SQLite's primary result codes. */
 export const sqliteCodes = { busy: 5, ioError: 10, corrupt: 11, full: 13, notADatabase: 26 };
 
-/** Undefined in a Node.js that was built without it. Its warning that it is new is of no use to our users. */
+/** Returns undefined if Node.js was built without SQLite. Suppresses the experimental warning. */
 export function loadSqlite(): typeof Sqlite | undefined {
   const emitWarning = Object.getOwnPropertyDescriptor(process, "emitWarning")!;
   process.emitWarning = () => {};
@@ -16,9 +16,9 @@ export function loadSqlite(): typeof Sqlite | undefined {
   }
 }
 
-/** Undefined: the error is not SQLite's. */
+/** Returns undefined if the error isn't from SQLite. */
 export function sqliteCodeOf(error: unknown): number | undefined {
   const code = (error as { errcode?: unknown } | null)?.errcode;
-  // The lower byte; the upper ones say more of it.
+  // The low byte is the primary code. The rest is the extended code.
   return typeof code === "number" ? code & 0xff : undefined;
 }

@@ -1,8 +1,8 @@
-// The process's timers and clocks as they were when this module was loaded. Test frameworks put fake ones in
-// their place while a test runs, and a node that the test has started must go on all the same. So adapters
-// and entries take time from here; everybody else asks the Clock port.
+// The real timers and clocks, captured when this module loads. Test frameworks replace the globals
+// with fakes, and a node that a test started must keep running. Adapters and entry points use this
+// module. All other code uses the Clock port.
 //
-// Each entry loads it before anything else can happen: what is loaded later may see the fake ones.
+// Every entry point imports it first, before fakes can be installed.
 
 export const {
   setTimeout,
@@ -15,14 +15,14 @@ export const {
 
 export const wallMs: () => number = Date.now;
 export const monotonicMs: () => number = performance.now.bind(performance);
-/** The same in all threads, unlike `monotonicMs`. */
+/** Comparable across threads, unlike `monotonicMs`. */
 export const monotonicNs: () => bigint = process.hrtime.bigint.bind(process.hrtime);
 
 export function pause(delayMs: number): Promise<void> {
   return new Promise((resolve) => setTimeout(resolve, delayMs));
 }
 
-/** Keeps the process alive until the work is settled, although all that it waits for may be unreferenced. */
+/** Keeps the process alive until `work` settles, even if it only waits for unreferenced handles. */
 export async function keepAliveDuring<T>(work: Promise<T>): Promise<T> {
   const timer = setInterval(() => {}, 0x7fff_ffff);
   try {
@@ -32,11 +32,13 @@ export async function keepAliveDuring<T>(work: Promise<T>): Promise<T> {
   }
 }
 
-/** Node's own: a test runner may give its tests a copy. */
+/** The real `process`. A test runner may give its tests a copy. */
 const node = process.getBuiltinModule("node:process");
 const nextTick: unknown = Reflect.get(node, "nextTick");
 
-/** Node.js looks it up for every event of a socket, so while it is a fake one no server or client works. */
+/**
+ * Node.js calls `process.nextTick` for every socket event, so no networking works while it's faked.
+ */
 export function isNextTickFake(): boolean {
   return Reflect.get(node, "nextTick") !== nextTick;
 }

@@ -1,50 +1,50 @@
-// What a listener's TLS is made of, as plain data: settings say it, and sockets make use of it.
+// TLS settings as plain data, passed from the configuration to the socket adapters.
 
-/** A file, or the text itself. */
+/** A file path, or inline PEM text. */
 export type PemSource = { readonly file: string } | { readonly text: string };
 
-/** A file may be PEM or PKCS#12; which it is, its content tells. */
+/** A file can be PEM or PKCS#12. The format is detected from its content. */
 export type StoreSource = PemSource & { readonly password: string | null };
 
 export type ClientAuth = "none" | "requested" | "required";
 
 export type TlsSettings = {
-  /** Key and certificates may stand in one file. */
+  /** The key and the certificates can be in the same file. */
   readonly key: StoreSource;
-  /** The node's own first, then those above it. */
+  /** The certificate chain, leaf first. */
   readonly certificates: StoreSource;
-  /** Who signs clients' certificates; null: nobody in particular, so that none is believed. */
+  /** Authorities for client certificates. Null trusts none. */
   readonly authorities: StoreSource | null;
   readonly keyPassword: string | null;
   readonly clientAuth: ClientAuth;
   readonly versionMin: "TLSv1.2" | "TLSv1.3";
   readonly versionMax: "TLSv1.2" | "TLSv1.3";
-  /** By OpenSSL's names, with colons between them; null: those of Node. */
+  /** OpenSSL cipher names, separated by colons. Null uses Node's defaults. */
   readonly ciphers: string | null;
-  /** What may differ in a certificate that replaces the one in use. */
+  /** The fields that may differ when the certificate is replaced. */
   readonly mayChange: { readonly name: boolean; readonly hosts: boolean };
 };
 
-/** What the side that dials shows and believes. */
+/** TLS settings for an outgoing connection. */
 export type TlsDialOptions = {
-  /** Who signs the other side's certificate; null: whoever the system trusts. */
+  /** Authorities for the server's certificate. Null uses the system's. */
   readonly authorities: StoreSource | null;
-  /** Left out: it shows none. */
+  /** Client certificate, if any. */
   readonly own?: Pick<TlsSettings, "key" | "certificates" | "keyPassword">;
-  /** Whether the certificate has to name the host that is dialled. */
+  /** Whether the server's certificate must match the host name. */
   readonly checksHost: boolean;
-  /** The name it has to bear instead of that host. */
+  /** Name to verify instead of the dialed host. */
   readonly hostToName?: string;
-  /** Any certificate will do: for trying things out. */
+  /** Accept any certificate. For testing only. */
   readonly believesAnybody?: boolean;
-  /** This side comes as a node, and wants a node's certificate to be shown (node-certificate.ts). */
+  /** Connect as a node, and expect a node certificate (see node-certificate.ts). */
   readonly isNode?: boolean;
 };
 
-/** Between nodes. */
+/** TLS between nodes. */
 export type NodeTls = {
   readonly listens: TlsSettings;
   readonly dials: TlsDialOptions;
-  /** Their certificates name their ids; then nothing passes between them without. */
+  /** Whether the certificates carry node ids. If so, all traffic between nodes requires one. */
   readonly isNamed: boolean;
 };

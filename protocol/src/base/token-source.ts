@@ -1,19 +1,21 @@
-// Where a client gets the token that it logs in with (OAUTHBEARER).
+// Where a client gets its OAUTHBEARER token.
 
 export type TokenSource =
-  /** Read anew for each login, for whoever replaces it. */
+  /** Read at every login, so the file can be replaced. */
   | { readonly kind: "file"; readonly url: string }
-  /** By the client credentials grant of OAuth 2. */
+  /** OAuth 2 client credentials grant. */
   | {
       readonly kind: "endpoint";
       readonly url: string;
       readonly clientId: string;
       readonly clientSecret: string;
       readonly scope: string | undefined;
-      /** Whether id and secret stand in the header as in a URL (RFC 6749, 2.3.1), which some servers do not expect. */
+      /**
+       * Whether to URL-encode the id and secret (RFC 6749, 2.3.1). Some servers don't expect that.
+       */
       readonly isUrlEncoded: boolean;
     }
-  /** Signed by nobody: for brokers that try things out. */
+  /** Unsigned token, for development brokers. */
   | {
       readonly kind: "unsigned";
       readonly claims: Readonly<Record<string, unknown>>;

@@ -1,5 +1,5 @@
-// Ids of topics, clusters and directories: 16 bytes, written as Kafka writes them, 22 characters of
-// base64url without padding.
+// Topic, cluster and directory ids: 16 bytes, which Kafka writes as 22 characters of unpadded
+// base64url.
 
 const ALPHABET = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789-_";
 
@@ -13,7 +13,7 @@ CODES.forEach((code, value) => {
   VALUES[code] = value;
 });
 
-/** Reads the 16 bytes at `at`; the caller knows that they are there. */
+/** Formats the 16 bytes at `at`. The caller checks the bounds. */
 export function uuidText(bytes: Uint8Array, at = 0): string {
   const a = (bytes[at]! << 16) | (bytes[at + 1]! << 8) | bytes[at + 2]!;
   const b = (bytes[at + 3]! << 16) | (bytes[at + 4]! << 8) | bytes[at + 5]!;
@@ -34,8 +34,8 @@ export function uuidText(bytes: Uint8Array, at = 0): string {
 }
 
 /**
- * Writes the 16 bytes at `at`; the caller knows that there is room. False for a text that is no
- * such id: another length, a foreign character, or bits set past the sixteenth byte.
+ * Writes the id's 16 bytes at `at`. The caller checks the bounds. Returns false if the text has the
+ * wrong length, an invalid character, or bits set past the sixteenth byte.
  */
 export function writeUuid(bytes: Uint8Array, at: number, text: string): boolean {
   if (text.length !== 22) return false;
@@ -61,8 +61,8 @@ function valueAt(text: string, i: number): number {
 }
 
 /**
- * A fresh random id (version 4), from a source of random bytes. Kafka never hands out one that
- * starts with a dash, because command lines would take it for an option.
+ * Returns a random id (version 4). Like Kafka, it skips ids that start with a dash, which command
+ * lines would mistake for an option.
  */
 export function randomUuid(randomBytes: (length: number) => Uint8Array): string {
   for (;;) {

@@ -1,16 +1,16 @@
-// Zig-zag variable-length integers, as they stand inside records: 7 bits a byte, least significant
-// group first, the sign in the lowest bit (`DefaultRecord`, `ByteUtils` of Kafka; Protocol Buffers
-// call them sint32 and sint64). The RPC layer's unsigned varints live in protocol/wire.ts.
+// Zigzag variable-length integers, as used inside records: 7 bits per byte, least significant group
+// first, with the sign in the lowest bit. They match Kafka's `ByteUtils` and Protocol Buffers'
+// sint32 and sint64. The unsigned varints of requests are in kafka/wire.ts.
 //
-// Hot: reads allocate nothing and never throw.
+// Hot path: reads don't allocate and never throw.
 
 const two32 = 0x1_0000_0000;
 const two28 = 0x1000_0000;
 
 /**
- * Reads along a slice of bytes. A read past `end`, a varint that is too long, or a 64-bit value
- * beyond what a `number` holds exactly sets `bad`, moves to the end and gives 0; so a caller may do
- * several reads and ask once.
+ * Reads varints from a slice. A read sets `bad`, skips to the end and returns 0 if it passes `end`,
+ * if the varint is too long, or if the value isn't a safe integer. A caller can therefore do
+ * several reads and check once.
  */
 export class VarintReader {
   bytes: Uint8Array;
@@ -32,7 +32,7 @@ export class VarintReader {
     for (let shift = 0; shift < 35; shift += 7) {
       if (at >= this.end) return this.#fail();
       const byte = bytes[at++]!;
-      // The fifth byte may only bring the four bits that are still missing.
+      // The fifth byte may only contain the four remaining bits.
       if (shift === 28 && byte > 0x0f) return this.#fail();
       raw |= (byte & 0x7f) << shift;
       if (byte < 0x80) {
@@ -43,7 +43,7 @@ export class VarintReader {
     return this.#fail();
   }
 
-  /** A 64-bit value, 1 to 10 bytes, none of its bits lost; for those who are in no hurry. */
+  /** A 64-bit value at full precision, 1 to 10 bytes. Slower than `varlong`. */
   exactVarlong(): bigint {
     let raw = 0n;
     for (let index = 0n; index < 10n && this.at < this.end; index++) {
@@ -93,14 +93,14 @@ export class VarintReader {
   }
 }
 
-/** Bytes that `writeVarint` takes for a 32-bit value: 1 to 5. */
+/** Encoded size of a 32-bit value: 1 to 5 bytes. */
 export function sizeOfVarint(value: number): number {
   const raw = ((value << 1) ^ (value >> 31)) >>> 0;
   if (raw < 0x80) return 1;
   return Math.ceil((32 - Math.clz32(raw)) / 7);
 }
 
-/** Bytes that `writeVarlong` takes for a safe integer: 1 to 8. */
+/** Encoded size of a safe integer: 1 to 8 bytes. */
 export function sizeOfVarlong(value: number): number {
   if (value === (value | 0)) return sizeOfVarint(value);
   let magnitude = value < 0 ? -value - 1 : value;
@@ -114,7 +114,7 @@ export function sizeOfVarlong(value: number): number {
   return size;
 }
 
-/** Writes a 32-bit value; gives the place after it. */
+/** Writes a 32-bit value and returns the next position. */
 export function writeVarint(bytes: Uint8Array, at: number, value: number): number {
   let raw = ((value << 1) ^ (value >> 31)) >>> 0;
   while (raw >= 0x80) {
@@ -125,7 +125,7 @@ export function writeVarint(bytes: Uint8Array, at: number, value: number): numbe
   return at;
 }
 
-/** Writes a safe integer as a 64-bit value; gives the place after it. */
+/** Writes a safe integer as a 64-bit value and returns the next position. */
 export function writeVarlong(bytes: Uint8Array, at: number, value: number): number {
   if (value === (value | 0)) return writeVarint(bytes, at, value);
   const magnitude = value < 0 ? -value - 1 : value;
@@ -141,7 +141,7 @@ export function writeVarlong(bytes: Uint8Array, at: number, value: number): numb
   return at;
 }
 
-/** Writes any 64-bit value; gives the place after it. */
+/** Writes any 64-bit value and returns the next position. */
 export function writeExactVarlong(bytes: Uint8Array, at: number, value: bigint): number {
   let raw = BigInt.asUintN(64, (value << 1n) ^ (value >> 63n));
   while (raw >= 0x80n) {

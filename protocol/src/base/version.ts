@@ -1,3 +1,3 @@
-// The version of this release, as brokers are told it by its client.
+// The release version, which the client reports to brokers.
 
 export const gofkaVersion = "0.1.0";

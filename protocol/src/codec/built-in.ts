@@ -1,24 +1,24 @@
-// gzip and zstd by the libraries that Node brings.
+// gzip and zstd, using node:zlib.
 
 import { inOne } from "../base/bytes.ts";
 import type { Fault, Outcome } from "../base/outcome.ts";
 import { failure, success } from "../base/outcome.ts";
 import { gzipDeclaredSize, zstdDeclaredSize } from "./declared-size.ts";
 
-/** Loaded when a batch asks for it: most nodes never see one of either kind, and all of them start. */
+/** Loaded on first use to keep startup fast. Most nodes never see either codec. */
 const zlib = () => process.getBuiltinModule("node:zlib");
 
 const CHUNK_BYTES_MIN = 1024;
 const CHUNK_BYTES_MAX = 1024 * 1024;
-/** Each costs some 50 us however little is in it; encoders make one. */
+/** Each frame costs about 50 us, however small it is. Encoders normally write just one. */
 const ZSTD_FRAMES_MAX = 64;
 
 type Bounds = { readonly maxOutputLength: number; readonly chunkSize: number };
 
-/** With `info`, which Node's types do not know of. */
-type Informed = { readonly buffer: Buffer; readonly engine: { readonly bytesWritten: number } };
+/** The result with the `info` option, which Node's types don't describe. */
+type ResultWithInfo = { readonly buffer: Buffer; readonly engine: { readonly bytesWritten: number } };
 
-/** The checksum of records in formats 0 and 1. */
+/** The record checksum of message formats 0 and 1. */
 export function crc32(bytes: Uint8Array): number {
   return zlib().crc32(bytes);
 }
@@ -29,7 +29,7 @@ export function gzipDecompress(bytes: Uint8Array, bytesMax: number): Outcome<Uin
   );
 }
 
-/** All frames there are (RFC 8878, section 3): Node decodes the first and says nothing of the others. */
+/** Decodes all frames (RFC 8878, section 3). Node would silently stop after the first. */
 export function zstdDecompress(bytes: Uint8Array, bytesMax: number): Outcome<Uint8Array> {
   const frames: Uint8Array[] = [];
   let [readBytes, madeBytes] = [0, 0];
@@ -43,7 +43,7 @@ export function zstdDecompress(bytes: Uint8Array, bytesMax: number): Outcome<Uin
     if (declaredSize !== undefined && declaredSize > roomBytes) return tooLarge("zstd", bytesMax);
     const frame = bounded("zstd", declaredSize, left, roomBytes, (bounds) => {
       const options = { ...bounds, info: true };
-      const { buffer, engine } = zlib().zstdDecompressSync(left, options) as unknown as Informed;
+      const { buffer, engine } = zlib().zstdDecompressSync(left, options) as unknown as ResultWithInfo;
       readBytes += engine.bytesWritten;
       return buffer;
     });
@@ -55,8 +55,8 @@ export function zstdDecompress(bytes: Uint8Array, bytesMax: number): Outcome<Uin
 }
 
 /**
- * The library puts its output together from chunks of 16 KiB where it is not told otherwise. One chunk, as
- * large as what comes out, saves a fifth of the CPU time, and half where much comes of little (ADR 0004).
+ * By default zlib assembles its output from 16 KiB chunks. A single chunk of the right size saves a
+ * fifth of the CPU time, and half for highly compressed data (ADR 0004).
  */
 function bounded(
   name: string,
@@ -65,12 +65,12 @@ function bounded(
   bytesMax: number,
   run: (bounds: Bounds) => Buffer,
 ): Outcome<Uint8Array> {
-  // Whoever fills a chunk is given another, be it for nothing: hence one byte more.
+  // One extra byte, because zlib allocates another chunk as soon as one is full.
   const expected = declaredSize === undefined ? bytes.byteLength * 4 : declaredSize + 1;
   const wanted = Math.max(expected, bytes.byteLength, CHUNK_BYTES_MIN);
   try {
     const { buffer, byteOffset, byteLength } = run({
-      // The library takes no bound of 0.
+      // zlib rejects a limit of 0.
       maxOutputLength: Math.max(bytesMax, 1),
       chunkSize: Math.min(wanted, CHUNK_BYTES_MAX),
     });

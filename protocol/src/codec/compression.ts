@@ -1,5 +1,5 @@
-// The compression codecs of record batches behind two pure calls. Every output is bounded by the
-// caller: what a few bytes claim to be is allocated on their word up to 1 MiB, and never beyond.
+// Compresses and decompresses record batches. The caller limits the output size. A size that the
+// data declares is trusted for allocations of up to 1 MiB only.
 
 import type { Outcome } from "../base/outcome.ts";
 import { success } from "../base/outcome.ts";
@@ -7,7 +7,7 @@ import { gzipCompress, gzipDecompress, zstdCompress, zstdDecompress } from "./bu
 import { lz4Compress, lz4Decompress, lz4DecompressBriefly } from "./lz4.ts";
 import { snappyCompress, snappyDecompress } from "./snappy.ts";
 
-/** By their number in a batch's attributes. */
+/** Indexed by the codec number in a batch's attributes. */
 export const codecNames = ["none", "gzip", "snappy", "lz4", "zstd"] as const;
 export type CodecName = (typeof codecNames)[number];
 
@@ -15,7 +15,7 @@ export function codecNumber(name: CodecName): number {
   return codecNames.indexOf(name);
 }
 
-/** `tooLarge` when there is more than `bytesMax`, `corrupt` for what cannot be read. */
+/** Fails with `tooLarge` if the output exceeds `bytesMax`, and with `corrupt` for invalid data. */
 export function decompress(
   codec: CodecName,
   bytes: Uint8Array,
@@ -35,7 +35,9 @@ export function decompress(
   }
 }
 
-/** The same, for who is done with it before this thread decompresses anything else: it saves a copy. */
+/**
+ * Like `decompress`, but saves a copy. The result is valid until this thread decompresses again.
+ */
 export function decompressBriefly(
   codec: CodecName,
   bytes: Uint8Array,
@@ -46,7 +48,7 @@ export function decompressBriefly(
     : decompress(codec, bytes, bytesMax);
 }
 
-/** `level` where the codec has one; left out, the codec's own default. */
+/** `level` applies to gzip and zstd, and defaults to the codec's own default. */
 export function compress(codec: CodecName, bytes: Uint8Array, level?: number): Uint8Array {
   switch (codec) {
     case "none":

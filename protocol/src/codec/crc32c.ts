@@ -1,7 +1,7 @@
-// CRC-32C for whatever is longer than a header: native code with SIMD, and the table in JavaScript
-// for inputs so small that the call costs more than the sum.
+// CRC-32C for anything longer than a header. Uses native SIMD code, except for small inputs, where
+// the JavaScript table is faster.
 //
-// Hot: once per produced batch.
+// Hot path: runs once per produced batch.
 
 import { crc32cOf } from "../base/crc32c.ts";
 import { foldedCrc32c } from "./crc32c-folding.ts";
@@ -10,7 +10,7 @@ import { nativeCrc32 } from "./native.ts";
 /** Measured: below about 250 bytes the table is faster (a native call costs 0.15 us). */
 const nativeFromBytes = 256;
 
-/** The checksum of `bytes[start, end)`, unsigned 32 bits. */
+/** Returns the checksum of `bytes[start, end)` as an unsigned 32-bit number. */
 export function crc32c(bytes: Uint8Array, start = 0, end = bytes.length): number {
   if (end - start < nativeFromBytes) return crc32cOf(bytes, start, end);
   const native = nativeCrc32();

@@ -1,18 +1,17 @@
-// How much compressed bytes say they become. The library writes its output in one go where there is room for
-// all of it; how much room that is can be guessed only for what has shrunk to a quarter or so. What is said
-// may be wrong, or a lie: it is for choosing a buffer, within bounds.
+// Reads the uncompressed size that gzip or zstd data declares, so zlib can write its output into a
+// single buffer. The value can be wrong or forged. Use it only as a bounded hint.
 
-/** Of the last member: its size modulo 2^32 ends it (RFC 1952, section 2.3.1). */
+/** Returns the size of the last member, modulo 2^32 (RFC 1952, section 2.3.1). */
 export function gzipDeclaredSize(bytes: Uint8Array): number | undefined {
   return littleEndianAt(bytes, bytes.byteLength - 4, 4);
 }
 
 const ZSTD_MAGIC = 0xfd2fb528;
-/** Of the fields of the header (RFC 8878, section 3.1.1.1), by their flags. */
+/** Sizes of header fields, indexed by their flags (RFC 8878, section 3.1.1.1). */
 const DICTIONARY_ID_BYTES = [0, 1, 2, 4] as const;
 const CONTENT_SIZE_BYTES = [0, 2, 4, 8] as const;
 
-/** Of the first frame; encoders that do not know it in advance leave it out. */
+/** Returns the size of the first frame. Streaming encoders omit it. */
 export function zstdDeclaredSize(bytes: Uint8Array): number | undefined {
   const descriptor = bytes[4];
   if (descriptor === undefined || littleEndianAt(bytes, 0, 4) !== ZSTD_MAGIC) return undefined;

@@ -1,21 +1,21 @@
-// How LZ4 blocks are made: the sequences of literals and matches inside a frame (lz4.ts), in plain
-// JavaScript. A broker does it only where a topic wants another codec than its producer's; reading them
-// is what it does all the time (lz4-memory.ts).
+// Encodes LZ4 blocks, the sequences of literals and matches inside a frame (lz4.ts). Plain
+// JavaScript is enough: a broker only compresses when a topic's codec differs from the producer's.
+// The decoder, which runs constantly, is in lz4-memory.ts.
 //
-// Hot.
+// Hot path.
 
 const minMatch = 4;
-/** A count of 15 in a token goes on in further bytes. */
-const countGoesOn = 15;
-/** The last match begins at least 12 bytes before the end, and the last 5 bytes are literals. */
+/** A count of 15 in a token continues in the following bytes. */
+const countContinues = 15;
+/** The last match starts at least 12 bytes before the end, and the last 5 bytes are literals. */
 const matchSearchEnd = 12;
 const lastLiterals = 5;
 const hashBits = 14;
 const windowBytes = 0xffff;
-/** From here on the built-in copy is faster than a loop. */
+/** From this length on, the built-in copy is faster than a loop. */
 const BUILT_IN_COPY = 32;
 
-/** The most bytes that a block of `length` bytes can become. */
+/** Returns the maximum encoded size of `length` bytes. */
 export function lz4BlockBound(length: number): number {
   return length + Math.ceil(length / 255) + 16;
 }
@@ -32,20 +32,20 @@ export class Lz4Encoder {
   }
 
   /**
-   * Encodes `input[start, end)` as a block of its own to `output` from `outAt` on, where there must
-   * be room for `lz4BlockBound`. Gives the place after the last byte written.
+   * Encodes `input[start, end)` as an independent block at `outAt`, and returns the next output
+   * position. The output must have room for `lz4BlockBound` bytes.
    */
   encode(start: number, end: number, outAt: number): number {
     const input = this.#input;
     const view = this.#inputView;
     const table = seenAt;
-    // What an earlier block left in the table lies before `first`, so it need not be cleared.
-    const first = takePlaces(end - start);
+    // Entries from earlier blocks are all below `first`, so the table doesn't need to be cleared.
+    const first = reservePositions(end - start);
     const bias = first - start;
     const searchEnd = end - matchSearchEnd;
     let anchor = start;
     let at = start;
-    // The longer nothing is found, the larger the steps.
+    // The step size grows with the number of misses.
     let misses = 64;
     while (at <= searchEnd) {
       const word = view.getInt32(at, true);
@@ -69,7 +69,7 @@ export class Lz4Encoder {
     }
     const tokenAt = outAt;
     outAt = this.#literals(anchor, end, outAt + 1);
-    this.#output[tokenAt] = Math.min(end - anchor, countGoesOn) << 4;
+    this.#output[tokenAt] = Math.min(end - anchor, countContinues) << 4;
     return outAt;
   }
 
@@ -86,21 +86,23 @@ export class Lz4Encoder {
     return at;
   }
 
-  /** Literals `[anchor, at)`, then a match; `extra`: its length beyond the shortest. */
+  /**
+   * Writes the literals `[anchor, at)` and a match. `extra` is the match length minus the minimum.
+   */
   #sequence(anchor: number, at: number, outAt: number, offset: number, extra: number): number {
     const output = this.#output;
     const tokenAt = outAt;
     outAt = this.#literals(anchor, at, outAt + 1);
     output[outAt++] = offset;
     output[outAt++] = offset >>> 8;
-    const literals = Math.min(at - anchor, countGoesOn);
-    output[tokenAt] = (literals << 4) | Math.min(extra, countGoesOn);
-    return extra < countGoesOn ? outAt : this.#count(outAt, extra - countGoesOn);
+    const literals = Math.min(at - anchor, countContinues);
+    output[tokenAt] = (literals << 4) | Math.min(extra, countContinues);
+    return extra < countContinues ? outAt : this.#count(outAt, extra - countContinues);
   }
 
   #literals(from: number, to: number, outAt: number): number {
     const count = to - from;
-    if (count >= countGoesOn) outAt = this.#count(outAt, count - countGoesOn);
+    if (count >= countContinues) outAt = this.#count(outAt, count - countContinues);
     const input = this.#input;
     const output = this.#output;
     const stop = outAt + count;
@@ -119,18 +121,18 @@ export class Lz4Encoder {
   }
 }
 
-/** Where each hash was seen last, counted over all blocks of the thread. */
+/** Last position of each hash, counted across all blocks that this thread has encoded. */
 const seenAt = new Int32Array(1 << hashBits);
-let placesTaken = 1;
+let nextPosition = 1;
 
-/** Reserves the next places in `seenAt`; clears it before their count runs out. */
-function takePlaces(count: number): number {
-  if (placesTaken + count > 0x7fff_ffff) {
+/** Reserves the next `count` positions. Clears `seenAt` before they would overflow. */
+function reservePositions(count: number): number {
+  if (nextPosition + count > 0x7fff_ffff) {
     seenAt.fill(0);
-    placesTaken = 1;
+    nextPosition = 1;
   }
-  const first = placesTaken;
-  placesTaken += count;
+  const first = nextPosition;
+  nextPosition += count;
   return first;
 }
 

@@ -1,25 +1,24 @@
-// Where LZ4 frames are decoded: a WebAssembly memory of the thread's own, with the blocks' decoder and
-// the checksum beside it (tools/wasm/lz4.wat). The input stands in front, the output behind it and grows
-// with what was really decoded. It is kept for the next frame, so that no output is allocated, cleared
-// and collected; one that had to grow large is let go.
+// The per-thread WebAssembly memory in which LZ4 frames are decoded and checksummed
+// (tools/wasm/lz4.wat). The input comes first. The output follows, and grows as data is decoded.
+// The memory is reused for the next frame to avoid allocations, unless it has grown large.
 //
-// Hot.
+// Hot path.
 
 import { lz4Wasm } from "./wasm-bytes.ts";
 import type { WasmMemory } from "./wasm.ts";
 import { wasmInstances } from "./wasm.ts";
 
-/** What `decodeBlock` says of a block that is not one. */
+/** Returned by `decodeBlock` for an invalid block. */
 export const lz4Corrupt = -1;
-/** What it says when the output does not fit. */
+/** Returned by `decodeBlock` if the output doesn't fit. */
 export const lz4Full = -2;
 
 const PAGE_BYTES = 64 * 1024;
-/** The decoder copies in words and may touch so much behind the end of the output. */
+/** The decoder copies whole words, and can write this many bytes past the end of the output. */
 const SLACK_BYTES = 32;
-/** Addresses stay positive, and a memory is no larger than some systems give. */
+/** Keeps addresses positive, and stays within what all systems can allocate. */
 const MEMORY_BYTES_MAX = 2 ** 31 - PAGE_BYTES;
-/** A memory that had to grow beyond this is not kept. */
+/** A memory that grows beyond this size isn't reused. */
 const KEPT_BYTES_MAX = 4 * 1024 * 1024;
 
 type Exports = {
@@ -33,9 +32,9 @@ let kept: Lz4Memory | undefined;
 
 export class Lz4Memory {
   readonly #code: Exports;
-  /** All of the memory. It moves when the memory grows. */
+  /** A view of the whole memory. It's replaced when the memory grows. */
   #bytes: Uint8Array<ArrayBuffer>;
-  /** Where the output begins. */
+  /** Offset of the output. */
   outStart = 0;
 
   private constructor() {
@@ -43,7 +42,7 @@ export class Lz4Memory {
     this.#bytes = this.#view();
   }
 
-  /** The thread's memory, with `input` at its beginning; undefined when there is no room for that. */
+  /** Copies `input` to the start of the thread's memory. Returns undefined if it doesn't fit. */
   static with(input: Uint8Array): Lz4Memory | undefined {
     const isKept = kept !== undefined && kept.#bytes.byteLength <= KEPT_BYTES_MAX;
     const memory = isKept ? kept! : (kept = new Lz4Memory());
@@ -53,12 +52,12 @@ export class Lz4Memory {
     return memory;
   }
 
-  /** How much output there is room for. */
+  /** Bytes available for output. */
   get room(): number {
     return this.#bytes.byteLength - this.outStart - SLACK_BYTES;
   }
 
-  /** Makes room for so much output. */
+  /** Makes room for `outBytes` of output. Returns false if the memory can't grow. */
   grow(outBytes: number): boolean {
     const missing = this.outStart + outBytes + SLACK_BYTES - this.#bytes.byteLength;
     if (missing <= 0) return true;
@@ -73,8 +72,8 @@ export class Lz4Memory {
   }
 
   /**
-   * Decodes the block `[at, end)` of the input to `[outAt, outEnd)` of the output, where matches may
-   * reach back to `windowStart`. Gives the place after the last byte written, `lz4Corrupt` or `lz4Full`.
+   * Decodes the input block `[at, end)` into the output range `[outAt, outEnd)`. Matches may reach
+   * back to `windowStart`. Returns the next output position, `lz4Corrupt` or `lz4Full`.
    */
   decodeBlock(at: number, end: number, outAt: number, outEnd: number, windowStart: number): number {
     const start = this.outStart;
@@ -82,14 +81,13 @@ export class Lz4Memory {
     return next < 0 ? next : next - start;
   }
 
-  /** A block that was not compressed. */
+  /** Copies an uncompressed block. */
   copyBlock(at: number, end: number, outAt: number, outEnd: number): number {
     if (end - at > outEnd - outAt) return lz4Full;
     this.#bytes.copyWithin(this.outStart + outAt, at, end);
     return outAt + end - at;
   }
 
-  /** Of the input. */
   hashOfInput(at: number, end: number): number {
     return this.#code.xxhash32(at, end) >>> 0;
   }
@@ -98,7 +96,7 @@ export class Lz4Memory {
     return this.#code.xxhash32(this.outStart, this.outStart + length) >>> 0;
   }
 
-  /** The first bytes of the output, where they lie. */
+  /** Returns the first `length` bytes of the output without copying them. */
   output(length: number): Uint8Array {
     return this.#bytes.subarray(this.outStart, this.outStart + length);
   }

@@ -1,7 +1,6 @@
-// LZ4 frames: what Kafka's lz4 batches hold. Java's clients write independent blocks of 64 KiB; other
-// clients link their blocks, add sizes and checksums, and all of that is read. Output is bounded.
-//
-// Format: LZ4 frame format 1.6.
+// LZ4 frames (frame format 1.6), as used in Kafka's lz4 batches. Java clients write independent
+// blocks of 64 KiB. Other clients link their blocks and add sizes and checksums. The decoder
+// accepts all of these, and limits the output size.
 
 import type { Fault, Outcome } from "../base/outcome.ts";
 import { failure, success } from "../base/outcome.ts";
@@ -15,9 +14,9 @@ const BLOCK_BYTES = 64 * 1024;
 const UNCOMPRESSED_BIT = 0x8000_0000;
 const HEAD_BYTES = 7;
 
-/** A byte of a block can become 255 at most... */
+/** Each byte of a block expands to at most 255 bytes. */
 const EXPANSION_MAX = 255;
-/** ...and seldom becomes more than this. */
+/** Typical data expands by no more than this factor. */
 const LIKELY_EXPANSION = 4;
 
 const INDEPENDENT_FLAG = 0x20;
@@ -31,7 +30,7 @@ type Descriptor = {
   readonly blockChecksums: boolean;
   readonly contentChecksum: boolean;
   readonly blockBytesMax: number;
-  /** -1: not told. */
+  /** -1 if the header doesn't include it. */
   readonly contentBytes: number;
   readonly blocksAt: number;
 };
@@ -55,18 +54,18 @@ const tooLarge = (bytesMax: number) =>
 function readDescriptor(bytes: Uint8Array): Outcome<Descriptor> {
   if (bytes.byteLength < HEAD_BYTES) return corrupt("the data is shorter than a frame header");
   if (readUint32(bytes, 0) !== MAGIC)
-    return corrupt("the data does not begin with the mark of a frame");
+    return corrupt("the data doesn't start with the frame magic number");
   const flags = bytes[4]!;
   if (flags >>> 6 !== VERSION) return corrupt(`frame version ${flags >>> 6} is unknown`);
   if ((flags & DICTIONARY_FLAG) !== 0)
-    return corrupt("the frame needs a dictionary, which Kafka does not have");
+    return corrupt("the frame needs a dictionary, which Kafka doesn't support");
   const sizeCode = bytes[5]! >>> 4;
   if (sizeCode < 4 || sizeCode > 7) return corrupt(`block size code ${sizeCode} is unknown`);
   let at = 6;
   let contentBytes = -1;
   if ((flags & CONTENT_SIZE_FLAG) !== 0) {
     at += 8;
-    if (at >= bytes.byteLength) return corrupt("the frame header is cut short");
+    if (at >= bytes.byteLength) return corrupt("the frame header is truncated");
     contentBytes = readUint32(bytes, 6) + readUint32(bytes, 10) * 2 ** 32;
   }
   if (((xxhash32(bytes, 4, at) >>> 8) & 0xff) !== bytes[at])
@@ -81,7 +80,7 @@ function readDescriptor(bytes: Uint8Array): Outcome<Descriptor> {
   });
 }
 
-/** A copy of the frame with the right checksum in its header. */
+/** Returns a copy of the frame with a correct header checksum. */
 export function withLz4HeaderChecksum(frame: Uint8Array): Uint8Array {
   const copy = new Uint8Array(frame);
   const at = ((copy[4] ?? 0) & CONTENT_SIZE_FLAG) === 0 ? 6 : 14;
@@ -89,19 +88,21 @@ export function withLz4HeaderChecksum(frame: Uint8Array): Uint8Array {
   return copy;
 }
 
-/** Whether it is a frame whose blocks need their predecessors: Java's clients read no such frame. */
+/**
+ * Returns true if the frame's blocks refer to earlier blocks. Java clients can't read such frames.
+ */
 export function isLinkedLz4(bytes: Uint8Array): boolean {
   const head = readDescriptor(bytes);
   return head.ok && head.value.linked;
 }
 
-/** Never gives more than `bytesMax`, nor takes more memory than three times that. */
+/** Returns at most `bytesMax` bytes, and uses at most three times that much memory. */
 export function lz4Decompress(bytes: Uint8Array, bytesMax: number): Outcome<Uint8Array> {
   const found = lz4DecompressBriefly(bytes, bytesMax);
   return found.ok ? success(found.value.slice()) : found;
 }
 
-/** The same without a copy: what is given is only valid until the thread's next frame. */
+/** Like `lz4Decompress`, but without a copy. The result is valid until the thread's next frame. */
 export function lz4DecompressBriefly(bytes: Uint8Array, bytesMax: number): Outcome<Uint8Array> {
   const head = readDescriptor(bytes);
   if (!head.ok) return head;
@@ -109,13 +110,13 @@ export function lz4DecompressBriefly(bytes: Uint8Array, bytesMax: number): Outco
   if (contentBytes > bytesMax) return tooLarge(bytesMax);
   const memory = Lz4Memory.with(bytes);
   if (memory === undefined) return tooLarge(bytesMax);
-  // A page that nothing is written to costs nothing; where it is not enough a block is decoded again.
+  // Untouched pages cost nothing. If the estimate is too low, a block is decoded again.
   const likely = bytes.byteLength * (contentBytes < 0 ? LIKELY_EXPANSION : EXPANSION_MAX);
   memory.grow(Math.min(bytesMax, likely, contentBytes < 0 ? Infinity : contentBytes));
   return new FrameDecoder(bytes, head.value, bytesMax, memory).decode();
 }
 
-/** The output grows with what was really decoded: a size that a frame only claims costs nothing. */
+/** Grows the output as data is decoded, so a forged size in the header costs nothing. */
 class FrameDecoder {
   private readonly bytes: Uint8Array;
   private readonly head: Descriptor;
@@ -144,7 +145,7 @@ class FrameDecoder {
       if (size > head.blockBytesMax)
         return corrupt("a block is larger than the frame header allows");
       const end = at + size;
-      if (end + (blockChecksums ? 4 : 0) > bytes.byteLength) return corrupt("a block is cut short");
+      if (end + (blockChecksums ? 4 : 0) > bytes.byteLength) return corrupt("a block is truncated");
       if (blockChecksums && readUint32(bytes, end) !== memory.hashOfInput(at, end)) {
         return corrupt("the checksum of a block is wrong");
       }
@@ -176,7 +177,7 @@ class FrameDecoder {
     }
   }
 
-  /** `at`: behind the end mark. */
+  /** Checks the end of the frame. `at` is the position after the end mark. */
   private ending(at: number): Outcome<Uint8Array> {
     const { bytes, head, memory, outAt } = this;
     if (head.contentChecksum) {
@@ -185,17 +186,17 @@ class FrameDecoder {
         return corrupt("the checksum of the content is wrong");
       at += 4;
     }
-    if (at !== bytes.byteLength) return corrupt("bytes follow the end of the frame");
+    if (at !== bytes.byteLength) return corrupt("unexpected bytes after the end of the frame");
     if (head.contentBytes >= 0 && head.contentBytes !== outAt) {
       return corrupt(
-        `the content has ${outAt} bytes, and the frame header says ${head.contentBytes}`,
+        `the content has ${outAt} bytes, but the frame header says ${head.contentBytes}`,
       );
     }
     return success(memory.output(outAt));
   }
 }
 
-/** One frame of independent blocks of 64 KiB, as Java's clients write it. */
+/** Writes one frame of independent 64 KiB blocks, like Java clients do. */
 export function lz4Compress(bytes: Uint8Array): Uint8Array {
   const blocks = Math.ceil(bytes.byteLength / BLOCK_BYTES);
   const most = lz4BlockBound(bytes.byteLength) + blocks * (4 + lz4BlockBound(0));

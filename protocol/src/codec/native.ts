@@ -1,8 +1,7 @@
-// The packages of native code, each loaded when it is first called for: a start needs neither, and each
-// would be several milliseconds and a MiB of it.
+// Loads the native packages on first use. Each would add several milliseconds and a MiB to startup.
 //
-// Their binaries are optional packages of their own, and missing where npm was told to leave those out or the
-// modules were copied from another system. The same is then done in JavaScript.
+// Their binaries are optional dependencies, which are missing if npm omitted them or if
+// node_modules was copied from another platform. The codecs then use a slower fallback.
 
 import { createRequire } from "node:module";
 import type * as Crc32 from "@node-rs/crc32";
@@ -10,35 +9,35 @@ import type * as Snappy from "snappy";
 
 const load = createRequire(import.meta.url);
 
-/** Undefined until it is called for; null: it is missing. */
+/** Undefined before the first use. Null if the package is missing. */
 let crc32: typeof Crc32 | null | undefined;
 let snappy: typeof Snappy | null | undefined;
 
 export const nativePackages = ["@node-rs/crc32", "snappy"] as const;
 type NativePackage = (typeof nativePackages)[number];
 
-let tell: (missing: NativePackage) => void = () => {};
+let notify: (missing: NativePackage) => void = () => {};
 
-/** Hears of each that is missing, when this thread would have used it first. */
+/** Calls `listener` when this thread first tries to use a missing package. */
 export function onMissingNative(listener: (missing: NativePackage) => void): void {
-  tell = listener;
+  notify = listener;
 }
 
 export function nativeCrc32(): typeof Crc32 | null {
-  if (crc32 === undefined) crc32 = loadOrTell("@node-rs/crc32") as typeof Crc32 | null;
+  if (crc32 === undefined) crc32 = tryLoad("@node-rs/crc32") as typeof Crc32 | null;
   return crc32;
 }
 
 export function nativeSnappy(): typeof Snappy | null {
-  if (snappy === undefined) snappy = loadOrTell("snappy") as typeof Snappy | null;
+  if (snappy === undefined) snappy = tryLoad("snappy") as typeof Snappy | null;
   return snappy;
 }
 
-function loadOrTell(name: NativePackage): unknown {
+function tryLoad(name: NativePackage): unknown {
   try {
     return load(name);
   } catch {
-    tell(name);
+    notify(name);
     return null;
   }
 }

@@ -1,20 +1,23 @@
-// Raw snappy blocks in plain JavaScript, for where the native package is missing: a varint that says how long
-// the content is, then literals, and copies of what came before them. Slower than native code.
+// Raw snappy blocks in plain JavaScript, as a fallback for the native package. A block is a varint
+// with the uncompressed length, followed by literals and copies of earlier output.
 
 import { uninitialized } from "../base/bytes.ts";
 
-/** The lower two bits of an element's first byte; 3 is a copy too, from up to 4 GiB back. */
+/** Element types, in the low two bits of the first byte. Type 3 is a copy with a 32-bit offset. */
 const LITERAL = 0;
 const NEAR_COPY = 1;
 const COPY = 2;
 
-/** Literals from this length on have it in one to four bytes behind the first. */
+/** From this value on, a literal's length follows in one to four extra bytes. */
 const LONG_LITERAL = 60;
 const COPY_BYTES_MAX = 64;
 const MATCH_BYTES_MIN = 4;
 const HASH_BITS = 13;
 
-/** `length`: what the block says that its content has, held against bounds by the caller. Undefined: damaged. */
+/**
+ * Returns undefined for a corrupt block. `length` is the declared size, which the caller has
+ * checked.
+ */
 export function snappyBlockDecompress(bytes: Uint8Array, length: number): Uint8Array | undefined {
   const content = uninitialized(length);
   let from = 0;
@@ -46,20 +49,20 @@ export function snappyBlockDecompress(bytes: Uint8Array, length: number): Uint8A
     if (distance === 0 || distance > to || size > length - to || from > bytes.length) {
       return undefined;
     }
-    // Byte by byte: a copy may reach into what it makes itself.
+    // Copy byte by byte, because the source can overlap the destination.
     for (const end = to + size; to < end; to++) content[to] = content[to - distance]!;
   }
   return to === length ? content : undefined;
 }
 
-/** What lies beyond the end counts as zeros: the caller looks at the end afterwards. */
+/** Bytes past the end read as zero. The caller checks the bounds afterward. */
 function littleEndian(bytes: Uint8Array, at: number, count: number): number {
   let value = 0;
   for (let i = 0; i < count; i++) value += (bytes[at + i] ?? 0) * 2 ** (8 * i);
   return value;
 }
 
-/** Of 64 KiB at most: positions, and the distances between them, have 16 bits. */
+/** Compresses at most 64 KiB, because positions and offsets are 16-bit. */
 export function snappyBlockCompress(bytes: Uint8Array): Uint8Array {
   const block = new BlockWriter(bytes);
   const seen = new Uint16Array(1 << HASH_BITS);
@@ -72,7 +75,7 @@ export function snappyBlockCompress(bytes: Uint8Array): Uint8Array {
     const before = seen[slot]!;
     seen[slot] = at;
     if (view.getUint32(before, true) !== four) {
-      // Where nothing has matched for long, less often is looked.
+      // The step size grows with the distance from the last match.
       at += 1 + ((at - literalFrom) >> 5);
       continue;
     }
@@ -94,7 +97,7 @@ class BlockWriter {
 
   constructor(source: Uint8Array) {
     this.#source = source;
-    // The worst is nothing but literals: copies never take more than what they stand for.
+    // The worst case is all literals. A copy is never larger than the bytes it replaces.
     this.#bytes = uninitialized(source.length + Math.ceil(source.length / 6) + 32);
     let length = source.length;
     for (; length >= 0x80; length >>>= 7) this.#put((length & 0x7f) | 0x80);

@@ -1,6 +1,6 @@
-// Snappy in the framing of Java's library (xerial): a head, then blocks with a length each. Other
-// clients send one raw block without the framing, and that is read as well. A raw block tells its
-// uncompressed length up front, so it is held against the bound before a byte is allocated.
+// Snappy with the framing of Java's xerial library: a header, then length-prefixed blocks. The
+// decoder also accepts a single raw block, which other clients send. Each block declares its
+// uncompressed length, which is checked against the limit before anything is allocated.
 
 import { inOne, joined } from "../base/bytes.ts";
 import type { Outcome } from "../base/outcome.ts";
@@ -11,11 +11,11 @@ import { snappyBlockCompress, snappyBlockDecompress } from "./snappy-block.ts";
 /** Magic, version 1, compatible with version 1. */
 const HEAD = Uint8Array.of(0x82, 0x53, 0x4e, 0x41, 0x50, 0x50, 0x59, 0, 0, 0, 0, 1, 0, 0, 0, 1);
 const MAGIC_BYTES = 8;
-/** As Java's stream cuts what it writes. */
+/** The block size that Java uses. */
 const BLOCK_BYTES = 32 * 1024;
-/** The densest element is a copy of 64 bytes told in 3. */
+/** The densest element encodes a 64-byte copy in 3 bytes. */
 const EXPANSION_MAX = 22;
-/** Buffers of the library's own, outside the heap, cost six times what copying them does. */
+/** The library's external buffers cost six times as much as a copy. */
 const options = { asBuffer: true, copyOutputData: true };
 
 const corrupt = (detail: string) => failure("corrupt", `snappy: ${detail}`);
@@ -31,12 +31,12 @@ export function snappyDecompress(bytes: Uint8Array, bytesMax: number): Outcome<U
   const blocks: Uint8Array[] = [];
   let total = 0;
   for (let at = HEAD.byteLength; at < bytes.byteLength;) {
-    // Java's stream reads one stream behind the other as one.
+    // Java reads concatenated streams as one.
     if (startsWithMagic(bytes, at)) {
       at += HEAD.byteLength;
       continue;
     }
-    if (at + 4 > bytes.byteLength) return corrupt("a block's length is cut short");
+    if (at + 4 > bytes.byteLength) return corrupt("a block's length is truncated");
     const size = new DataView(bytes.buffer, bytes.byteOffset + at, 4).getInt32(0);
     at += 4;
     if (size < 0 || size > bytes.byteLength - at)
@@ -50,7 +50,7 @@ export function snappyDecompress(bytes: Uint8Array, bytesMax: number): Outcome<U
   return success(inOne(blocks));
 }
 
-/** `before`: what the blocks before it came to. */
+/** `before` is the decompressed size of the preceding blocks. */
 function rawBlock(bytes: Uint8Array, before: number, bytesMax: number): Outcome<Uint8Array> {
   const length = uncompressedLength(bytes);
   if (length < 0) return corrupt("the length of the content is missing");
@@ -60,7 +60,7 @@ function rawBlock(bytes: Uint8Array, before: number, bytesMax: number): Outcome<
       `snappy: the data has more than ${bytesMax} bytes when decompressed`,
     );
   if (length > bytes.byteLength * EXPANSION_MAX)
-    return corrupt(`the data is too short for the ${length} bytes that it announces`);
+    return corrupt(`the data is too short for the ${length} bytes it declares`);
   const block = contentOf(bytes, length);
   return block === undefined ? corrupt("a block is damaged") : success(block);
 }
@@ -76,7 +76,7 @@ function contentOf(bytes: Uint8Array, length: number): Uint8Array | undefined {
   }
 }
 
-/** The varint at the head of a raw block; -1 when there is none. */
+/** Reads the varint at the start of a raw block. Returns -1 if it's invalid. */
 function uncompressedLength(bytes: Uint8Array): number {
   let length = 0;
   for (let i = 0; i < 5; i++) {

@@ -1,4 +1,4 @@
-// xxHash with 32 bits: the checksum of LZ4 frames.
+// 32-bit xxHash, the checksum of LZ4 frames.
 
 const P1 = 0x9e3779b1;
 const P2 = 0x85ebca77;

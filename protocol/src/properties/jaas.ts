@@ -1,4 +1,4 @@
-// Java's way to name a login module and its options in one line, as it stands in `sasl.jaas.config`:
+// Parses a JAAS entry, the format of `sasl.jaas.config`:
 //   org.apache.kafka.common.security.plain.PlainLoginModule required user_alice="secret";
 
 export type JaasEntry = {
@@ -9,7 +9,9 @@ export type JaasEntry = {
 const flags: readonly string[] = ["required", "requisite", "sufficient", "optional"];
 const TOKEN = /\s*(?:"((?:[^"\\]|\\.)*)"|'((?:[^'\\]|\\.)*)'|([=;])|([^\s"'=;]+))/y;
 
-/** The entry, or what is wrong with the text; nothing of it is repeated, since it holds passwords. */
+/**
+ * Returns the entry or an error message. The message never quotes the text, which holds passwords.
+ */
 export function parseJaas(text: string): JaasEntry | string {
   const tokens: string[] = [];
   const isSign: boolean[] = [];
@@ -22,13 +24,13 @@ export function parseJaas(text: string): JaasEntry | string {
     tokens.push(unescaped(double ?? single) ?? sign ?? word ?? "");
     isSign.push(sign !== undefined);
   }
-  if (tokens.at(-1) !== ";" || isSign.at(-1) !== true) return "it has to end with a semicolon";
+  if (tokens.at(-1) !== ";" || isSign.at(-1) !== true) return "it must end with a semicolon";
   const [module = "", flag = ""] = tokens;
-  if (!flags.includes(flag.toLowerCase())) return "`required` has to follow the module's name";
+  if (!flags.includes(flag.toLowerCase())) return "the module name must be followed by `required`";
   const options = new Map<string, string>();
   for (let at = 2; at < tokens.length - 1; at += 3) {
     const hasValue = isSign[at + 1] === true && tokens[at + 1] === "=" && isSign[at + 2] === false;
-    if (isSign[at] === true || !hasValue) return 'options have to be written as name="value"';
+    if (isSign[at] === true || !hasValue) return 'options must be written as name="value"';
     options.set(tokens[at]!, tokens[at + 2]!);
   }
   return { module, options };

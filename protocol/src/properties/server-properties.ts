@@ -1,14 +1,14 @@
-// Reads a Java .properties file, the form of Kafka's server.properties, as `Properties.load` does:
-// `#` and `!` comments, `=`, `:` or blanks between key and value, `\` at a line's end to go on,
-// backslash escapes. A key given twice has its last value. No-break spaces, which come along when text is
-// copied from a page, count as blanks, and so does a byte order mark where files were put together.
+// Parses a Java .properties file like `Properties.load`: `#` and `!` comments; `=`, `:` or
+// whitespace between key and value; line continuations; and backslash escapes. The last value of a
+// repeated key wins. No-break spaces (pasted from web pages) and byte order marks (from
+// concatenated files) are treated as whitespace.
 
 export type PropertyEntry = {
   readonly key: string;
   readonly value: string;
-  /** The value as it stands in the file, with its escapes. */
+  /** The value as written, with its escapes. */
   readonly rawValue: string;
-  /** Where the entry begins, from 1 on; and where it ends, if it goes on over several lines. */
+  /** First and last line of the entry, starting at 1. */
   readonly line: number;
   readonly lastLine: number;
 };
@@ -16,7 +16,7 @@ export type PropertyEntry = {
 export type ParsedProperties =
   | {
       readonly properties: Readonly<Record<string, string>>;
-      /** In the order of the file, a key that is given twice among them. */
+      /** In file order, including repeated keys. */
       readonly entries: readonly PropertyEntry[];
     }
   | { readonly problems: readonly string[] };
@@ -56,7 +56,7 @@ function* logicalLines(source: string): Generator<LogicalLine> {
   }
 }
 
-/** An odd number of backslashes at the end: the last one is no escaped backslash. */
+/** Returns true if the line ends with an unescaped backslash. */
 function endsOpen(text: string): boolean {
   let backslashes = 0;
   while (text.charAt(text.length - 1 - backslashes) === "\\") backslashes++;
@@ -74,7 +74,7 @@ function splitLine(text: string): { rawKey: string; rawValue: string } {
 
 const escapes: Readonly<Record<string, string>> = { t: "\t", n: "\n", r: "\r", f: "\f" };
 
-/** What the text of a key or value stands for; undefined: it holds an escape that is none. */
+/** Resolves the escapes in a key or value. Returns undefined for an invalid `\u` escape. */
 export function unescape(raw: string): string | undefined {
   if (!raw.includes("\\")) return raw;
   let plain = "";

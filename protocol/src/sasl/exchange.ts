@@ -1,5 +1,5 @@
-// A login as SASL has it (RFC 4422): the client's messages go in, and each comes to a step. Pure but for the crypto
-// that it computes; who waits, answers and closes is the front door's business.
+// The server side of a SASL login (RFC 4422). Each client message yields one step. An exchange does
+// no I/O: the front door waits, responds and closes.
 
 export type SaslStep =
   | { readonly is: "challenge"; readonly bytes: Uint8Array }
@@ -7,25 +7,25 @@ export type SaslStep =
       readonly is: "accepted";
       readonly bytes: Uint8Array;
       readonly user: string;
-      /** When what it has shown ends; left out: never. */
+      /** When the credential expires, if ever. */
       readonly endsAtMs?: number;
-      /** It was a delegation token, and the user is its owner. */
+      /** Set if the login used a delegation token. `user` is then the token's owner. */
       readonly isByToken?: true;
     }
   | Refused;
 
 export type Refused = {
   readonly is: "refused";
-  /** For the client: the same for an unknown user as for a wrong password. */
+  /** Message for the client. It's the same for an unknown user and a wrong password. */
   readonly tells: string;
-  /** For the node's log. */
+  /** Reason for the node's log. */
   readonly why: string;
 };
 
 export interface SaslExchange {
-  /** The delegation token that a message wants to log in with: its keys have to be there before it is taken. */
+  /** Returns the id of the message's delegation token, whose keys must be loaded before `take`. */
   tokenIn?(message: Uint8Array): string | undefined;
-  /** A token in it may be signed by a key that has not been heard of yet. */
+  /** Returns true if the message's token is signed with a key that isn't known yet. */
   lacksKeyFor?(message: Uint8Array): boolean;
   take(message: Uint8Array): SaslStep;
 }
@@ -37,7 +37,7 @@ export function bytesOf(text: string): Uint8Array<ArrayBuffer> {
   return utf8.encode(text);
 }
 
-/** Undefined: it is no UTF-8. */
+/** Returns undefined for invalid UTF-8. */
 export function textOf(bytes: Uint8Array): string | undefined {
   try {
     return strictUtf8.decode(bytes);

@@ -1,5 +1,5 @@
-// The client's side of SCRAM. The rounds that make a key of the password are for somebody else: they take
-// milliseconds, and whoever waits for them has other things to do.
+// The client side of SCRAM. The caller derives the key from the password, because that takes
+// milliseconds and shouldn't block the thread.
 
 import { base64Of, bytesFromBase64 } from "../base/base64.ts";
 import { bytesOf, textOf } from "./exchange.ts";
@@ -14,7 +14,7 @@ import {
   xor,
 } from "./scram-keys.ts";
 
-/** So many rounds a server can make a client go through. */
+/** Maximum iteration count to accept from a server. */
 const ROUNDS_MAX = 1_000_000;
 const SERVER_FIRST = /^r=([!-+\--~]+),s=([A-Za-z0-9+/=]+),i=(\d{1,9})(?:,.*)?$/;
 const HEADER = "n,,";
@@ -29,7 +29,7 @@ export class ScramClient {
   #serverNonce = "";
   #signature: Uint8Array | undefined;
 
-  /** `nonce`: fresh bytes; `isToken`: the user is the id of a delegation token. */
+  /** `nonce` must be random. If `isToken` is set, `user` is the id of a delegation token. */
   constructor(hash: ScramHash, user: string, nonce: Uint8Array, isToken = false) {
     this.#hash = hash;
     this.#nonce = base64Of(nonce);
@@ -41,12 +41,12 @@ export class ScramClient {
     return bytesOf(HEADER + this.#bare);
   }
 
-  /** What the password has to go through, or what is wrong with the server's answer. */
-  rounds(answer: Uint8Array): Rounds | string {
-    const text = textOf(answer) ?? "";
+  /** Returns the salt and iteration count from the server's first message, or an error message. */
+  rounds(message: Uint8Array): Rounds | string {
+    const text = textOf(message) ?? "";
     const [, nonce = "", salt = "", count = ""] = SERVER_FIRST.exec(text) ?? [];
     if (!nonce.startsWith(this.#nonce) || nonce === this.#nonce) {
-      return "the server's first message is none of SCRAM";
+      return "the server's first message isn't valid SCRAM";
     }
     const iterations = Number(count);
     if (iterations < ITERATIONS_MIN) return `the server asks for ${count} rounds, which is too few`;
@@ -56,7 +56,7 @@ export class ScramClient {
     return { salt: bytesFromBase64(salt), iterations };
   }
 
-  /** `salted`: the password after its rounds. */
+  /** `salted` is the key derived from the password. */
   final(salted: Uint8Array): Uint8Array<ArrayBuffer> {
     const bare = `c=${base64Of(bytesOf(HEADER))},r=${this.#serverNonce}`;
     const signed = `${this.#bare},${this.#serverFirst},${bare}`;
@@ -66,9 +66,9 @@ export class ScramClient {
     return bytesOf(`${bare},p=${base64Of(proof)}`);
   }
 
-  /** Whether the server knows the credential as well: else it is somebody who only pretends. */
-  isProven(answer: Uint8Array): boolean {
-    const [, signature = ""] = /^v=([A-Za-z0-9+/=]+)/.exec(textOf(answer) ?? "") ?? [];
+  /** Returns true if the server proved that it knows the credential. */
+  isProven(message: Uint8Array): boolean {
+    const [, signature = ""] = /^v=([A-Za-z0-9+/=]+)/.exec(textOf(message) ?? "") ?? [];
     const given = bytesFromBase64(signature);
     const own = this.#signature;
     return (

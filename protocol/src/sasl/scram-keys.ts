@@ -1,9 +1,9 @@
-// What SCRAM computes (RFC 5802, RFC 7677). A credential has no password: who steals it can neither log in with it nor
-// find out the password but by trying.
+// SCRAM key derivation (RFC 5802, RFC 7677). A stored credential doesn't contain the password. It
+// can't be used to log in, and reveals the password only by brute force.
 
 import { bytesOf } from "./exchange.ts";
 
-/** Loaded with the first login: most clients have none, and no start waits for it. */
+/** Loads node:crypto at the first login, to keep startup fast. */
 export const lateCrypto = () => process.getBuiltinModule("node:crypto");
 
 export type ScramHash = "sha256" | "sha512";
@@ -15,7 +15,7 @@ export type ScramCredential = {
   readonly serverKey: Uint8Array;
 };
 
-/** Kafka's own bounds (`ScramMechanism`). */
+/** Kafka's limits (`ScramMechanism`). */
 export const ITERATIONS_MIN = 4096;
 export const ITERATIONS_MAX = 16_384;
 
@@ -31,7 +31,7 @@ export function digestBytes(hash: ScramHash): number {
   return hash === "sha256" ? 32 : 64;
 }
 
-/** Thousands of rounds: not for a thread that serves clients. */
+/** Takes milliseconds. Don't call it on a thread that serves clients. */
 export function saltedPassword(
   hash: ScramHash,
   password: string,

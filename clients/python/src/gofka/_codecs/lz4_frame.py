@@ -67,7 +67,7 @@ def decompress(data: bytes, limit: int) -> bytes:
 
 def _frame(data: bytes, at: int, out: bytearray, limit: int) -> int:
     if _WORD.unpack_from(data, at)[0] != _MAGIC:
-        raise CodecError("lz4: the data does not begin with the mark of a frame")
+        raise CodecError("lz4: the data doesn't start with the frame magic number")
     flags, sizes = data[at + 4], data[at + 5]
     if flags & 0xC0 != _VERSION:
         raise CodecError("lz4: the version of the frame is unknown")
