@@ -23,7 +23,7 @@ const RELOAD_TIMEOUT_MS = 10_000;
 const apiVersions = Buffer.from("0000000a00120000000000070000", "hex");
 
 const scratch = mkdtempSync(join(tmpdir(), "gofka-reloads-"));
-const authority = makeIdentity({ name: [["CN", "reloads"]], days: 2, isAuthority: true });
+const authority = await makeIdentity({ name: [["CN", "reloads"]], days: 2, isAuthority: true });
 const store = join(scratch, "node.pem");
 const trusted = join(scratch, "authority.pem");
 writeFileSync(trusted, authority.certificate);
@@ -35,9 +35,9 @@ function replace(text: string): void {
 }
 
 let newest = "";
-function renew(): void {
+async function renew(): Promise<void> {
   const wish = { name: [["CN", "node"]], days: 2, hosts: ["127.0.0.1"] } as const;
-  const identity = makeIdentity(wish, authority);
+  const identity = await makeIdentity(wish, authority);
   newest = identity.certificate.replaceAll(/\s/g, "");
   replace(keyPem(identity) + identity.certificate);
 }
@@ -75,7 +75,7 @@ async function keepCalling(port: number): Promise<void> {
   }
 }
 
-renew();
+await renew();
 const [port, securePort] = [await freePort(), await freePort()];
 const listeners = `PLAINTEXT://127.0.0.1:${port},SECURE://127.0.0.1:${securePort}`;
 const broker = await startGofka({
@@ -111,7 +111,7 @@ try {
       if ((await call(securePort)) !== good) failures.push("a bad file changed the certificate");
       continue;
     }
-    renew();
+    await renew();
     const fromMs = performance.now();
     while ((await call(securePort)) !== newest) {
       if (performance.now() - fromMs > RELOAD_TIMEOUT_MS)

@@ -40,9 +40,12 @@ const scratch = mkdtempSync(join(tmpdir(), "gofka-bench-tls-"));
 const authority = join(scratch, "authority.pem");
 const store = join(scratch, "broker.pem");
 
-function writeCertificates(): void {
-  const signer = makeIdentity({ name: [["CN", "bench"]], days: 2, isAuthority: true });
-  const broker = makeIdentity({ name: [["CN", "broker"]], days: 2, hosts: ["127.0.0.1"] }, signer);
+async function writeCertificates(): Promise<void> {
+  const signer = await makeIdentity({ name: [["CN", "bench"]], days: 2, isAuthority: true });
+  const broker = await makeIdentity(
+    { name: [["CN", "broker"]], days: 2, hosts: ["127.0.0.1"] },
+    signer,
+  );
   writeFileSync(authority, signer.certificate);
   writeFileSync(store, keyPem(broker) + broker.certificate);
 }
@@ -122,7 +125,7 @@ const rows: Readonly<Record<string, Row>> = {
   },
 };
 
-writeCertificates();
+await writeCertificates();
 const sides: Secured[] = [];
 try {
   for (const which of [given.left, given.right]) sides.push(await start(which));

@@ -54,7 +54,7 @@ describe("a SASL listener", () => {
     [
       "a truncated line",
       { "sasl.enabled.mechanisms": "PLAIN", [plainKey]: plainUsers.slice(0, -1) },
-      /has to end with a semicolon/,
+      /must end with a semicolon/,
     ],
     [
       "tokens without keys",

@@ -39,21 +39,22 @@ peersContract(
   bulk,
 );
 
-const nodes = makeIdentity({ name: [["CN", "nodes"]], days: 1, isAuthority: true });
+const nodes = await makeIdentity({ name: [["CN", "nodes"]], days: 1, isAuthority: true });
 const stored = (text: string) => ({ text, password: null });
 /** Returns bulk peers that use mutual TLS. */
-function certified(nodeId: number) {
-  const own = makeIdentity({ name: [["CN", "node"]], days: 1, uri: nodeUri(nodeId) }, nodes);
+async function certified(nodeId: number) {
+  const own = await makeIdentity({ name: [["CN", "node"]], days: 1, uri: nodeUri(nodeId) }, nodes);
   const both = stored(keyPem(own) + own.certificate);
   const { dials: bulkTls, listens } = nodeTls(both, stored(nodes.certificate), true);
   const sockets = { ...tcpSockets, bulkTls, nodeTls: listens };
-  return bulkPeers({ ...realPorts, sockets }, 1);
+  return () => bulkPeers({ ...realPorts, sockets }, 1);
 }
+const [certifiedServer, certifiedClient] = [await certified(1), await certified(2)];
 peersContract(
   "TLS among nodes",
   () => ({
-    server: certified(1),
-    client: certified(2),
+    server: certifiedServer(),
+    client: certifiedClient(),
     host: "127.0.0.1",
     progress: realProgress,
   }),

@@ -32,8 +32,11 @@ const GUESSING_SECONDS = 10;
 const GUESSES_PER_SECOND = 1_000;
 
 const scratch = mkdtempSync(join(tmpdir(), "gofka-bad-logins-"));
-const authority = makeIdentity({ name: [["CN", "bad-logins"]], days: 2, isAuthority: true });
-const own = makeIdentity({ name: [["CN", "node"]], days: 2, hosts: ["127.0.0.1"] }, authority);
+const authority = await makeIdentity({ name: [["CN", "bad-logins"]], days: 2, isAuthority: true });
+const own = await makeIdentity(
+  { name: [["CN", "node"]], days: 2, hosts: ["127.0.0.1"] },
+  authority,
+);
 const store = join(scratch, "node.pem");
 writeFileSync(store, keyPem(own) + own.certificate);
 

@@ -29,9 +29,9 @@ const { values: given } = parseArgs({
   options: { only: { type: "string", default: "" } },
 });
 
-const authority = new Authority(scratch);
-const nodeFile = authority.sign("node");
-const clientFile = authority.sign("alice");
+const authority = await Authority.create(scratch);
+const nodeFile = await authority.sign("node");
+const clientFile = await authority.sign("alice");
 const KAFKAS = "org.apache.kafka.common.security";
 const PASSWORD = "it's a secret";
 const modules = { PLAIN: "plain.PlainLoginModule", SCRAM: "scram.ScramLoginModule" };

@@ -10,9 +10,9 @@ import { scratchDirectory } from "../support/scratch.ts";
 
 const DAY_MS = 24 * 60 * 60 * 1000;
 
-it("keeps reporting the old certificate if its replacement is unusable", (t) => {
-  const authority = new Authority(scratchDirectory(t));
-  const file = authority.sign("node", { days: 10 });
+it("keeps reporting the old certificate if its replacement is unusable", async (t) => {
+  const authority = await Authority.create(scratchDirectory(t));
+  const file = await authority.sign("node", { days: 10 });
   const authorities = { file: authority.file, password: null };
   const tls = tlsSettings({ file, password: null }, { authorities, clientAuth: "none" });
   const shown = new ListenerCertificates([{ listener: "OUTSIDE", tls }], Date.now());
@@ -24,10 +24,10 @@ it("keeps reporting the old certificate if its replacement is unusable", (t) => 
     return Math.round((expiresMs - Date.now()) / DAY_MS);
   };
   assert.equal(daysLeft(), 10);
-  authority.sign("node", { days: 90, hosts: ["elsewhere.example"] });
+  await authority.sign("node", { days: 90, hosts: ["elsewhere.example"] });
   assert.equal(daysLeft(), 10);
   writeFileSync(file, "half of a cert");
   assert.equal(daysLeft(), 10);
-  authority.sign("node", { days: 60 });
+  await authority.sign("node", { days: 60 });
   assert.equal(daysLeft(), 60);
 });

@@ -19,12 +19,15 @@ import { memoryDisk } from "../../src/storage/memory-disk.ts";
 const host = "127.0.0.1";
 const stored = (file: string) => ({ file, password: null });
 
-function certificatesOf(t: TestContext) {
+async function certificatesOf(t: TestContext) {
   const directory = scratchDirectory(t);
-  const [nodes, clients] = [new Authority(directory, "nodes"), new Authority(directory, "clients")];
-  const node = (id: number) =>
-    nodeTls(stored(nodes.sign(`${id}`, { uri: nodeUri(id) })), stored(nodes.file), true);
-  const listener = tlsSettings(stored(clients.sign("listener")));
+  const [nodes, clients] = [
+    await Authority.create(directory, "nodes"),
+    await Authority.create(directory, "clients"),
+  ];
+  const node = async (id: number) =>
+    nodeTls(stored(await nodes.sign(`${id}`, { uri: nodeUri(id) })), stored(nodes.file), true);
+  const listener = tlsSettings(stored(await clients.sign("listener")));
   return { node, listener, nodes, clients };
 }
 
@@ -73,14 +76,14 @@ describe("a listener for clients and nodes", () => {
   for (const isSecure of [false, true]) {
     const where = isSecure ? "with TLS" : "without TLS";
     it(`distinguishes them ${where}`, async (t) => {
-      const { node, listener, clients } = certificatesOf(t);
+      const { node, listener, clients } = await certificatesOf(t);
       const { port, heard, openCount } = await listen(
         t,
         isSecure ? listener : undefined,
-        node(1).listens,
+        (await node(1)).listens,
       );
       const theirs = isSecure ? clients.dial() : undefined;
-      const all = [say(port, "a frame", theirs), say(port, "a hello", node(2).dials)];
+      const all = [say(port, "a frame", theirs), say(port, "a hello", (await node(2)).dials)];
       await realProgress.until(() => heard.length === 2);
       assert.deepEqual(
         heard.toSorted(([one], [other]) => (one < other ? -1 : 1)),
@@ -95,13 +98,13 @@ describe("a listener for clients and nodes", () => {
     });
 
     it(`doesn't accept a client's certificate as a node's ${where}`, async (t) => {
-      const { node, listener, clients } = certificatesOf(t);
-      const there = await listen(t, isSecure ? listener : undefined, node(1).listens);
-      const own = stored(clients.sign("alice", { uri: nodeUri(2) }));
+      const { node, listener, clients } = await certificatesOf(t);
+      const there = await listen(t, isSecure ? listener : undefined, (await node(1)).listens);
+      const own = stored(await clients.sign("alice", { uri: nodeUri(2) }));
       const dials = nodeTls(own, stored(clients.file), true).dials;
       const client = say(there.port, "a hello", {
         ...dials,
-        authorities: node(1).dials.authorities,
+        authorities: (await node(1)).dials.authorities,
       });
       await realProgress.until(() => client.closed && there.refusals.length === 1);
       assert.match(there.refusals[0]!, /has not signed its certificate for CN=alice/);
@@ -111,9 +114,9 @@ describe("a listener for clients and nodes", () => {
 });
 
 it("rejects a peer that knows the incarnation IDs but has no certificate", async (t) => {
-  const { node } = certificatesOf(t);
+  const { node } = await certificatesOf(t);
   const ports = { clock: realClock, disk: memoryDisk(), sockets: tcpSockets };
-  const sockets = { ...tcpSockets, nodeTls: node(1).listens };
+  const sockets = { ...tcpSockets, nodeTls: (await node(1)).listens };
   const options = (nodeId: number) => ({
     hello: { clusterId: "cluster", nodeId, directoryId: null, workerIndex: 0 },
     messageBytesMax: 1000,
@@ -134,5 +137,5 @@ it("rejects a peer that knows the incarnation IDs but has no certificate", async
       closed: (outcome) => resolve(outcome.ok ? "closed" : outcome.detail),
     });
   });
-  assert.match(why, /says that it is node 2, but has no node certificate/);
+  assert.match(why, /claims to be node 2, but has no node certificate/);
 });

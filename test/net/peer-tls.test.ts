@@ -114,21 +114,21 @@ describe("certificates with node IDs", () => {
   /** Node 2 dials node 1, each with the given certificate file. */
   async function meet(
     t: TestContext,
-    listens: (nodes: Authority) => string,
-    dials: (nodes: Authority, clients: Authority) => string,
+    listens: (nodes: Authority) => Promise<string>,
+    dials: (nodes: Authority, clients: Authority) => Promise<string>,
   ) {
     const directory = scratchDirectory(t);
     const [nodes, clients] = [
-      new Authority(directory, "nodes"),
-      new Authority(directory, "clients"),
+      await Authority.create(directory, "nodes"),
+      await Authority.create(directory, "clients"),
     ];
     const stored = (file: string) => ({ file, password: null });
-    const [server, client] = [listens(nodes), dials(nodes, clients)].map((own) =>
+    const [server, client] = [await listens(nodes), await dials(nodes, clients)].map((own) =>
       nodeTls(stored(own), stored(nodes.file), true),
     );
     return await attempt(t, server!, client!);
   }
-  const nodeOf = (authority: Authority, nodeId: number): string =>
+  const nodeOf = (authority: Authority, nodeId: number): Promise<string> =>
     authority.sign(`node-${nodeId}`, { uri: nodeUri(nodeId), hosts: [] });
 
   it("admit the named node from any host", async (t) => {
@@ -142,11 +142,7 @@ describe("certificates with node IDs", () => {
 
   for (const [who, dials, reason] of [
     ["another node's certificate", (nodes) => nodeOf(nodes, 3), /belongs to node 3/],
-    [
-      "a certificate without a node ID",
-      (nodes) => nodes.sign("alice"),
-      /has no node certificate/,
-    ],
+    ["a certificate without a node ID", (nodes) => nodes.sign("alice"), /has no node certificate/],
     [
       "an expired certificate",
       (nodes) => nodes.sign("late", { uri: nodeUri(2), days: -0.5 }),
@@ -158,7 +154,11 @@ describe("certificates with node IDs", () => {
       (_, clients) => nodeOf(clients, 2),
       /has not signed/,
     ],
-  ] as const satisfies [string, (nodes: Authority, clients: Authority) => string, RegExp][]) {
+  ] as const satisfies [
+    string,
+    (nodes: Authority, clients: Authority) => Promise<string>,
+    RegExp,
+  ][]) {
     it(`refuse ${who}, with an error on both sides`, async (t) => {
       const { result, accepted, refusals } = await meet(t, (nodes) => nodeOf(nodes, 1), dials);
       assert.match(result, /certificate/);
@@ -174,6 +174,6 @@ describe("certificates with node IDs", () => {
       (nodes) => nodeOf(nodes, 4),
       (nodes) => nodeOf(nodes, 2),
     );
-    assert.match(result, /says that it is node 1, but its certificate belongs to node 4/);
+    assert.match(result, /claims to be node 1, but its certificate belongs to node 4/);
   });
 });

@@ -85,7 +85,7 @@ describe("readTls", () => {
     [
       "a truncated store",
       tlsSettings({ text: "-----BEGIN", password: null }),
-      /neither a key nor certificates/,
+      /contains no key or certificate/,
     ],
     [
       "unknown ciphers",
@@ -104,8 +104,8 @@ describe("readTls", () => {
     }
   });
 
-  it("warns about an expired or not yet valid certificate", (t) => {
-    const file = new Authority(scratchDirectory(t)).sign("node", { days: 1 });
+  it("warns about an expired or not yet valid certificate", async (t) => {
+    const file = await (await Authority.create(scratchDirectory(t))).sign("node", { days: 1 });
     const settings = tlsSettings({ file, password: null });
     const doubtAt = (ms: number) => {
       const read = readTls(settings, Date.now() + ms);

@@ -27,9 +27,9 @@ async function guarded(
   handshakeMs?: number,
   whose: "client" | "node" = "client",
 ) {
-  const authority = new Authority(scratchDirectory(t));
+  const authority = await Authority.create(scratchDirectory(t));
   const authorities = stored(authority.file);
-  const settings = tlsSettings(stored(authority.sign("node")), { authorities, clientAuth });
+  const settings = tlsSettings(stored(await authority.sign("node")), { authorities, clientAuth });
   const read = readTls(settings, Date.now());
   assert.ok(read.ok);
   const refusals: string[] = [];
@@ -111,7 +111,7 @@ describe("a TLS handshake", () => {
       for (const maxVersion of ["TLSv1.2", "TLSv1.3"] as const)
         it(`with a ${clientAuth} certificate that ${what} is refused, naming the subject (${maxVersion})`, async (t) => {
           const { authority, port, refusals, refused, letIn } = await guarded(t, clientAuth);
-          const own = authority.sign("alice", { days }, "alice.pem", nowMs);
+          const own = await authority.sign("alice", { days }, "alice.pem", nowMs);
           const { readFileSync } = await import("node:fs");
           const pem = readFileSync(own);
           const dial = { port, maxVersion, rejectUnauthorized: false };
@@ -155,13 +155,13 @@ async function resumes(
 for (const whose of ["client", "node"] as const) {
   it(`a ${whose} can't resume a session, not even after the listener's certificate was renewed`, async (t) => {
     const { authority, port, renewals } = await guarded(t, "required", undefined, whose);
-    const own = readFileSync(authority.sign("other"));
+    const own = readFileSync(await authority.sign("other"));
     const isResumed = async () => [
       await resumes(port, "TLSv1.2", own),
       await resumes(port, "TLSv1.3", own),
     ];
     assert.deepEqual(await isResumed(), [false, false]);
-    authority.sign("node");
+    await authority.sign("node");
     await until("the new certificate is used", () => renewals.includes("taken"));
     assert.deepEqual(await isResumed(), [false, false]);
   });
@@ -170,7 +170,7 @@ for (const whose of ["client", "node"] as const) {
 it("starts using a replaced certificate once it becomes valid", async (t) => {
   const { authority, renewals } = await guarded(t, "none");
   // The test authority backdates certificates by a day.
-  authority.sign("node", {}, "node.pem", Date.now() + DAY_MS + 4_000);
+  await authority.sign("node", {}, "node.pem", Date.now() + DAY_MS + 4_000);
   await until("it is taken", () => renewals.includes("taken"));
   assert.match(renewals[0]!, /not valid until/);
 });

@@ -31,10 +31,10 @@ it("reports each distinct failure of the key server once", async (t) => {
     });
   });
   assert.deepEqual(heard, [
-    "the answer is 503",
-    "the answer is 500",
+    "HTTP status 503",
+    "HTTP status 500",
     "keys 1",
-    "the answer is 500",
+    "HTTP status 500",
     "keys 0",
   ]);
 });
@@ -58,5 +58,5 @@ it("aborts an endless response from the key server", async (t) => {
       read: () => reject(new Error("it was taken for keys")),
     });
   });
-  assert.equal(why, "the answer is too long");
+  assert.equal(why, "the response is too large");
 });

@@ -56,8 +56,8 @@ describe("a cluster with TLS between its nodes", () => {
 
 describe("a cluster whose clients come by TLS", () => {
   it("copies replicas the same way", async (t) => {
-    const authority = new Authority(scratchDirectory(t));
-    const node = authority.sign("node");
+    const authority = await Authority.create(scratchDirectory(t));
+    const node = await authority.sign("node");
     const config = {
       "listener.security.protocol.map": "PLAINTEXT:SSL,CONTROLLER:SSL",
       "ssl.keystore.type": "PEM",
@@ -69,7 +69,7 @@ describe("a cluster whose clients come by TLS", () => {
       "min.insync.replicas": "2",
     };
     await using cluster = await Gofka.startCluster({ nodes: 2, config });
-    const tls = authority.dial(authority.sign("alice"));
+    const tls = authority.dial(await authority.sign("alice"));
     using client = new TestClient(cluster.bootstrapServers.split(",")[0]!, { tls });
     await client.createTopic("copied", 4);
     for (let partition = 0; partition < 4; partition++) {

@@ -41,8 +41,10 @@ function shownSerial(port: number): Promise<string> {
 
 describe("a listener with TLS", () => {
   it("takes records, and tells clients to come by it", async (t) => {
-    const authority = new Authority(scratchDirectory(t));
-    await using node = await Gofka.start({ config: settingsOf(authority, authority.sign("node")) });
+    const authority = await Authority.create(scratchDirectory(t));
+    await using node = await Gofka.start({
+      config: settingsOf(authority, await authority.sign("node")),
+    });
     using client = new TestClient(node.bootstrapServers, { tls: authority.dial() });
     await client.createTopic("secured");
     await client.produce("secured", 0, ["a", "b".repeat(500_000)]);
@@ -58,22 +60,22 @@ describe("a listener with TLS", () => {
   });
 
   it("knows users by their certificates", async (t) => {
-    const authority = new Authority(scratchDirectory(t));
+    const authority = await Authority.create(scratchDirectory(t));
     const config = {
-      ...settingsOf(authority, authority.sign("node")),
+      ...settingsOf(authority, await authority.sign("node")),
       ...standardAuthorizer,
       "ssl.client.auth": "required",
       "ssl.principal.mapping.rules": "RULE:^CN=([a-z]+)$/$1/",
       "super.users": "User:alice",
     };
     await using node = await Gofka.start({ config, logLevel: "silent" });
-    const as = (name: string) =>
-      new TestClient(node.bootstrapServers, { tls: authority.dial(authority.sign(name)) });
-    using alice = as("alice");
+    const as = async (name: string) =>
+      new TestClient(node.bootstrapServers, { tls: authority.dial(await authority.sign(name)) });
+    using alice = await as("alice");
     await alice.createTopic("hers");
-    using bob = as("bob");
+    using bob = await as("bob");
     await assert.rejects(bob.createTopic("his"), /TOPIC_AUTHORIZATION_FAILED/);
-    const own = readFileSync(authority.sign("UNRULY"));
+    const own = readFileSync(await authority.sign("UNRULY"));
     const nobody = connect({ port: node.port, key: own, cert: own, rejectUnauthorized: false });
     nobody.write(new Uint8Array(8));
     await once(nobody, "close");
@@ -81,8 +83,8 @@ describe("a listener with TLS", () => {
 
   it("uses replaced files for new connections, and keeps the old ones where they are no good", async (t) => {
     const directory = scratchDirectory(t);
-    const authority = new Authority(directory);
-    const file = authority.sign("node");
+    const authority = await Authority.create(directory);
+    const file = await authority.sign("node");
     const node = runGofka(t, [
       "start",
       "--workers",
@@ -99,7 +101,7 @@ describe("a listener with TLS", () => {
     using client = new TestClient(address, { tls: authority.dial() });
     await client.createTopic("before");
 
-    authority.sign("node");
+    await authority.sign("node");
     await node.heard(/new connections use the replaced keys/);
     const second = new X509Certificate(readFileSync(file)).serialNumber;
     await until("every worker shows the new one", async () => {
@@ -113,12 +115,12 @@ describe("a listener with TLS", () => {
       /contains no key nor certificates.*"msg":"replaced keys or certificates cannot be used/,
     );
     assert.equal(await shownSerial(port), second);
-    authority.sign("another", {}, "node.pem");
+    await authority.sign("another", {}, "node.pem");
     await node.heard(/it is for CN=another and not for CN=node/);
     rmSync(file);
     await node.heard(/ENOENT/);
     assert.equal(await shownSerial(port), second);
-    authority.sign("node");
+    await authority.sign("node");
     await until("the next one is shown", async () => (await shownSerial(port)) !== second);
   });
 
@@ -140,7 +142,7 @@ describe("a listener with TLS", () => {
   ];
   for (const [what, settings, line] of refused) {
     it(`does not begin with ${what}`, async (t: TestContext) => {
-      const authority = new Authority(scratchDirectory(t));
+      const authority = await Authority.create(scratchDirectory(t));
       const config = settings(authority);
       await assert.rejects(Gofka.start({ config }), { name: "StartRefused", message: line });
     });

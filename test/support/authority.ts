@@ -13,22 +13,27 @@ export class Authority {
   readonly #directory: string;
   readonly #identity: Identity;
 
-  constructor(directory: string, name = "authority") {
+  static async create(directory: string, name = "authority"): Promise<Authority> {
+    const identity = await makeIdentity({ name: [["CN", name]], days: 10, isAuthority: true });
+    return new Authority(directory, name, identity);
+  }
+
+  private constructor(directory: string, name: string, identity: Identity) {
     this.#directory = directory;
-    this.#identity = makeIdentity({ name: [["CN", name]], days: 10, isAuthority: true });
+    this.#identity = identity;
     this.file = join(directory, `${name}.pem`);
-    writeFileSync(this.file, this.#identity.certificate);
+    writeFileSync(this.file, identity.certificate);
   }
 
   /** The path of a file with key and certificate for `CN=name`. */
-  sign(
+  async sign(
     name: string,
     wish: Partial<CertificateOptions> = {},
     file = `${name}.pem`,
     nowMs = Date.now(),
-  ): string {
+  ): Promise<string> {
     const all = { name: [["CN", name]], days: 10, hosts: HOSTS, ...wish } as const;
-    const signed = makeIdentity(all, this.#identity, nowMs);
+    const signed = await makeIdentity(all, this.#identity, nowMs);
     const path = join(this.#directory, file);
     writeFileSync(path, keyPem(signed) + signed.certificate);
     return path;

@@ -48,7 +48,11 @@ export class TcpConnection implements Connection {
   private waitsToDrain = false;
   private fault: Outcome<null> = success(null);
 
-  constructor(socket: Socket, { certifiedName, certifiedNode }: Certified = {}, interceptor?: Interceptor) {
+  constructor(
+    socket: Socket,
+    { certifiedName, certifiedNode }: Certified = {},
+    interceptor?: Interceptor,
+  ) {
     this.socket = socket;
     this.certifiedName = certifiedName ?? null;
     if (certifiedNode !== undefined) this.certifiedNode = certifiedNode;

@@ -16,7 +16,10 @@ const ZSTD_FRAMES_MAX = 64;
 type Bounds = { readonly maxOutputLength: number; readonly chunkSize: number };
 
 /** The result with the `info` option, which Node's types don't describe. */
-type ResultWithInfo = { readonly buffer: Buffer; readonly engine: { readonly bytesWritten: number } };
+type ResultWithInfo = {
+  readonly buffer: Buffer;
+  readonly engine: { readonly bytesWritten: number };
+};
 
 /** The record checksum of message formats 0 and 1. */
 export function crc32(bytes: Uint8Array): number {
@@ -43,7 +46,10 @@ export function zstdDecompress(bytes: Uint8Array, bytesMax: number): Outcome<Uin
     if (declaredSize !== undefined && declaredSize > roomBytes) return tooLarge("zstd", bytesMax);
     const frame = bounded("zstd", declaredSize, left, roomBytes, (bounds) => {
       const options = { ...bounds, info: true };
-      const { buffer, engine } = zlib().zstdDecompressSync(left, options) as unknown as ResultWithInfo;
+      const { buffer, engine } = zlib().zstdDecompressSync(
+        left,
+        options,
+      ) as unknown as ResultWithInfo;
       readBytes += engine.bytesWritten;
       return buffer;
     });

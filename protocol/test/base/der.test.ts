@@ -1,15 +1,18 @@
-// DER as it is written: OpenSSL refuses a certificate in which a number is longer than it has to be.
+// The DER reader. Key stores and certificate names are tested in test/net and test/base.
 
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { integer } from "../../src/base/der.ts";
+import { integerOf, objectIdOf, partsOf, readDer } from "../../src/base/der.ts";
 
-test("a number has no more zeros before it than it needs", () => {
-  const written = (...bytes: number[]) => [...integer(Uint8Array.from(bytes))];
-  assert.deepEqual(written(0x12, 0), [2, 2, 0x12, 0]);
-  assert.deepEqual(written(0, 0x12), [2, 1, 0x12]);
-  assert.deepEqual(written(0, 0, 0x80), [2, 2, 0, 0x80]);
-  assert.deepEqual(written(0xff), [2, 2, 0, 0xff]);
-  assert.deepEqual(written(0, 0), [2, 1, 0]);
-  assert.deepEqual(written(), [2, 1, 0]);
+const der = (hex: string) => readDer(Buffer.from(hex.replaceAll(" ", ""), "hex"));
+
+test("reads the object identifier and the integer in a sequence", () => {
+  const [id, count] = partsOf(der("30 0f 06092a864886f70d01050d 02022710"));
+  assert.equal(objectIdOf(id!), "1.2.840.113549.1.5.13");
+  assert.equal(integerOf(count!), 10_000);
+});
+
+test("rejects a truncated value or an indefinite length", () => {
+  assert.throws(() => der("30 03 0201"), /truncated/);
+  assert.throws(() => der("30 80 0000"), /isn't valid DER/);
 });

@@ -71,7 +71,7 @@ test("sizes and checksums are read and must be right", () => {
   assert.equal(decoded(frame(all), 11), "hello world");
   assert.match(
     faultOf(frame({ ...all, contentBytes: 12 })),
-    /has 11 bytes, and the frame header says 12/,
+    /has 11 bytes, but the frame header says 12/,
   );
   assert.match(faultOf(frame({ ...all, after: [1, 2, 3, 4] })), /checksum of the content is wrong/);
   assert.match(faultOf(frame({ ...all, after: [] })), /checksum of the content is missing/);
@@ -87,10 +87,10 @@ test("what a head may not say", () => {
   const blocks = [literals("x")];
   assert.match(faultOf(frame({ flags: 0x21, blocks })), /dictionary/);
   assert.match(faultOf(frame({ flags: 0x20, sizeCode: 3, blocks })), /size code/);
-  assert.match(faultOf(frame({ flags: 0x20, blocks, after: [0] })), /follow the end/);
+  assert.match(faultOf(frame({ flags: 0x20, blocks, after: [0] })), /bytes after the end/);
   assert.match(
     faultOf(frame({ flags: 0x20, blocks }).subarray(1)),
-    /does not begin with the mark of a frame/,
+    /doesn't start with the frame magic number/,
   );
   assert.match(faultOf(frame({ flags: 0xa0, blocks })), /version/);
 });
@@ -98,7 +98,7 @@ test("what a head may not say", () => {
 test("a size that is only claimed costs nothing", () => {
   const claims = frame({ flags: 0x28, contentBytes: 500_000_000, blocks: [literals("x")] });
   const before = process.memoryUsage().arrayBuffers;
-  assert.match(faultOf(claims, 1_000_000_000), /has 1 bytes, and/);
+  assert.match(faultOf(claims, 1_000_000_000), /has 1 bytes, but/);
   assert.ok(process.memoryUsage().arrayBuffers - before < 1_000_000);
   assert.match(faultOf(claims, 1000), /tooLarge/);
 });

@@ -61,6 +61,6 @@ test("a length that cannot be is refused before anything is allocated", () => {
     faultOf(Uint8Array.from([...head, 0xff, 0xff, 0xff, 0xff, 1])),
     /a block cannot have/,
   );
-  assert.match(faultOf(Uint8Array.from([...head, 0, 0])), /cut short/);
+  assert.match(faultOf(Uint8Array.from([...head, 0, 0])), /truncated/);
   assert.match(faultOf(utf8.encode("Pnot snappy at all")), /damaged|cannot/);
 });

@@ -1,18 +1,13 @@
-// Creates X.509 certificates (RFC 5280) using only node:crypto. Keys use the P-256 curve, which
-// every client supports.
+// Issues X.509 certificates. Keys use the P-256 curve, which every client supports.
+//
+// `@peculiar/x509` is slow to load and needs a global polyfill. Only `gofka secure` imports this file.
 
+import "reflect-metadata/lite";
 import type { KeyObject } from "node:crypto";
-import { createHash, createPublicKey, generateKeyPairSync, randomBytes, sign } from "node:crypto";
-import { isIP, SocketAddress } from "node:net";
+import { createPublicKey, generateKeyPairSync } from "node:crypto";
+import { isIP } from "node:net";
+import * as x509 from "@peculiar/x509";
 import { wallMs } from "../../../protocol/src/base/timers.ts";
-import {
-  integer,
-  objectId,
-  partOf,
-  readDer,
-  Tag,
-  writeDer,
-} from "../../../protocol/src/base/der.ts";
 
 export type Identity = {
   readonly key: KeyObject;
@@ -36,125 +31,68 @@ export type CertificateOptions = {
 const DAY_MS = 24 * 60 * 60 * 1000;
 /** Certificates are backdated, because they are used immediately and clocks differ. */
 const EARLIER_MS = DAY_MS;
-const ECDSA_WITH_SHA256 = "1.2.840.10045.4.3.2";
-const nameTypes = { CN: "2.5.4.3", O: "2.5.4.10", OU: "2.5.4.11" } as const;
-const SERVER_AND_CLIENT = ["1.3.6.1.5.5.7.3.1", "1.3.6.1.5.5.7.3.2"];
-const yes = writeDer(Tag.BOOLEAN, Uint8Array.of(0xff));
+const ECDSA = { name: "ECDSA", namedCurve: "P-256", hash: "SHA-256" };
 
 /** Creates a key and a certificate signed by `issuer`, or a self-signed one. */
-export function makeIdentity(
+export async function makeIdentity(
   options: CertificateOptions,
   issuer?: Identity,
   nowMs = wallMs(),
-): Identity {
-  const { privateKey: key } = generateKeyPairSync("ec", { namedCurve: "P-256" });
+): Promise<Identity> {
+  const { privateKey: key } = generateKeyPairSync("ec", { namedCurve: ECDSA.namedCurve });
   const signer = issuer ?? { key, name: options.name };
-  const publicKey = publicKeyOf(key);
-  const algorithm = writeDer(Tag.SEQUENCE, objectId(ECDSA_WITH_SHA256));
-  const signed = writeDer(
-    Tag.SEQUENCE,
-    writeDer(0xa0, integer(Uint8Array.of(2))),
-    integer(randomBytes(16)),
-    algorithm,
-    nameOf(signer.name),
-    writeDer(Tag.SEQUENCE, time(nowMs - EARLIER_MS), time(nowMs + options.days * DAY_MS)),
-    nameOf(options.name),
-    publicKey,
-    writeDer(
-      0xa3,
-      writeDer(Tag.SEQUENCE, ...extensions(options, publicKey, publicKeyOf(signer.key))),
-    ),
-  );
-  const signature = sign("sha256", signed, signer.key);
-  const whole = writeDer(Tag.SEQUENCE, signed, algorithm, bitString(signature));
-  return { key, name: options.name, certificate: pem("CERTIFICATE", whole) };
+  const certificate = await x509.X509CertificateGenerator.create({
+    subject: nameOf(options.name),
+    issuer: nameOf(signer.name),
+    notBefore: new Date(nowMs - EARLIER_MS),
+    notAfter: new Date(nowMs + options.days * DAY_MS),
+    publicKey: publicKeyOf(key),
+    signingKey: signer.key.toCryptoKey(ECDSA, false, ["sign"]),
+    signingAlgorithm: ECDSA,
+    extensions: [
+      ...usageExtensions(options),
+      await x509.SubjectKeyIdentifierExtension.create(publicKeyOf(key)),
+      await x509.AuthorityKeyIdentifierExtension.create(publicKeyOf(signer.key)),
+      ...alternativeNames(options),
+    ],
+  });
+  return { key, name: options.name, certificate: `${certificate.toString("pem")}\n` };
 }
 
 export function keyPem({ key }: Identity): string {
   return key.export({ type: "pkcs8", format: "pem" }).toString();
 }
 
-function publicKeyOf(key: KeyObject): Uint8Array {
-  return createPublicKey(key).export({ type: "spki", format: "der" });
+function publicKeyOf(key: KeyObject): x509.PublicKey {
+  return new x509.PublicKey(createPublicKey(key).export({ type: "spki", format: "der" }));
 }
 
-function pem(kind: string, bytes: Uint8Array): string {
-  const lines =
-    Buffer.from(bytes)
-      .toString("base64")
-      .match(/.{1,64}/g) ?? [];
-  return [`-----BEGIN ${kind}-----`, ...lines, `-----END ${kind}-----`, ""].join("\n");
+/** Always UTF8String: an issuer's name must match its existing certificate byte for byte. */
+function nameOf(parts: readonly NamePart[]): x509.Name {
+  return new x509.Name(parts.map(([type, value]) => ({ [type]: [{ utf8String: value }] })));
 }
 
-function extensions(
-  { isAuthority = false, hosts = [], uri }: CertificateOptions,
-  publicKey: Uint8Array,
-  signerKey: Uint8Array,
-): readonly Uint8Array[] {
-  const constraints = writeDer(Tag.SEQUENCE, ...(isAuthority ? [yes] : []));
-  // An authority signs certificates and revocation lists. Other keys sign handshakes.
-  const usage = isAuthority ? bitString(Uint8Array.of(0x06), 1) : bitString(Uint8Array.of(0x80), 7);
-  const purposes = writeDer(Tag.SEQUENCE, ...SERVER_AND_CLIENT.map(objectId));
-  const keyId = (of: Uint8Array): Uint8Array => {
-    const bits = partOf(readDer(of), 1, Tag.BIT_STRING).content.subarray(1);
-    return createHash("sha1").update(bits).digest();
-  };
-  const names = hosts.map(generalName);
-  if (uri !== undefined) names.push(writeDer(0x86, Buffer.from(uri, "latin1")));
+function usageExtensions({ isAuthority = false }: CertificateOptions): x509.Extension[] {
+  const { keyCertSign, cRLSign, digitalSignature } = x509.KeyUsageFlags;
+  const { serverAuth, clientAuth } = x509.ExtendedKeyUsage;
+  const isCritical = true;
   return [
-    extension("2.5.29.19", constraints, true),
-    extension("2.5.29.15", usage, true),
-    ...(isAuthority ? [] : [extension("2.5.29.37", purposes)]),
-    extension("2.5.29.14", writeDer(Tag.OCTET_STRING, keyId(publicKey))),
-    extension("2.5.29.35", writeDer(Tag.SEQUENCE, writeDer(0x80, keyId(signerKey)))),
-    ...(names.length === 0 ? [] : [extension("2.5.29.17", writeDer(Tag.SEQUENCE, ...names))]),
+    new x509.BasicConstraintsExtension(isAuthority, undefined, isCritical),
+    new x509.KeyUsagesExtension(isAuthority ? keyCertSign | cRLSign : digitalSignature, isCritical),
+    ...(isAuthority ? [] : [new x509.ExtendedKeyUsageExtension([serverAuth, clientAuth])]),
   ];
 }
 
-function extension(id: string, value: Uint8Array, isCritical = false): Uint8Array {
-  const content = writeDer(Tag.OCTET_STRING, value);
-  return writeDer(Tag.SEQUENCE, objectId(id), ...(isCritical ? [yes] : []), content);
+function alternativeNames({ hosts = [], uri }: CertificateOptions): x509.Extension[] {
+  const names = hosts.map(hostName);
+  if (uri !== undefined) names.push({ type: "url", value: uri });
+  return names.length === 0 ? [] : [new x509.SubjectAlternativeNameExtension(names)];
 }
 
-function generalName(host: string): Uint8Array {
+function hostName(host: string): x509.JsonGeneralName {
   const family = isIP(host);
-  return family === 0
-    ? writeDer(0x82, Buffer.from(host, "latin1"))
-    : writeDer(0x87, family === 4 ? Uint8Array.from(host.split("."), Number) : ipv6Bytes(host));
-}
-
-function ipv6Bytes(host: string): Uint8Array {
-  const { address } = new SocketAddress({ address: host, family: "ipv6" });
-  const [before = "", after] = address.split("::");
-  const groups = (text: string): number[] =>
-    text.split(":").flatMap((part) => {
-      if (part === "") return [];
-      if (!part.includes(".")) return [Number.parseInt(part, 16)];
-      const [a = 0, b = 0, c = 0, d = 0] = part.split(".").map(Number);
-      return [a * 256 + b, c * 256 + d];
-    });
-  const [first, last] = [groups(before), groups(after ?? "")];
-  const gap = Array.from({ length: 8 - first.length - last.length }, () => 0);
-  return Uint8Array.from([...first, ...gap, ...last].flatMap((group) => [group >> 8, group & 255]));
-}
-
-function nameOf(parts: readonly NamePart[]): Uint8Array {
-  const relative = parts.map(([type, value]) => {
-    const text = writeDer(Tag.UTF8_STRING, Buffer.from(value, "utf8"));
-    return writeDer(Tag.SET, writeDer(Tag.SEQUENCE, objectId(nameTypes[type]), text));
-  });
-  return writeDer(Tag.SEQUENCE, ...relative);
-}
-
-function bitString(bytes: Uint8Array, unusedBits = 0): Uint8Array {
-  return writeDer(Tag.BIT_STRING, Uint8Array.of(unusedBits), bytes);
-}
-
-/** UTCTime is only valid through 2049 (RFC 5280, 4.1.2.5). */
-function time(ms: number): Uint8Array {
-  const digits = new Date(ms).toISOString().replaceAll(/\.\d+|\D/g, "");
-  const text = `${digits}Z`;
-  const isShort = digits < "2050";
-  const tag = isShort ? Tag.UTC_TIME : Tag.GENERALIZED_TIME;
-  return writeDer(tag, Buffer.from(isShort ? text.slice(2) : text, "latin1"));
+  if (family === 0) return { type: "dns", value: host };
+  // The library encodes `::ffff:1.2.3.4` as `::ffff:1`. URL rewrites such an address in hex.
+  const value = family === 6 ? new URL(`http://[${host}]`).hostname.slice(1, -1) : host;
+  return { type: "ip", value };
 }

@@ -40,7 +40,7 @@ export async function runSecure(words: readonly string[]): Promise<number> {
   const { name: ownName } = await new Promise(machineName);
   const hosts = ["localhost", "127.0.0.1", "::1", hostname(), ownName, ...args.hosts];
   try {
-    process.stdout.write(secure(args, [...new Set(hosts)]));
+    process.stdout.write(await secure(args, [...new Set(hosts)]));
     return 0;
   } catch (error) {
     if (error instanceof StartRefused) return reportError(error.message);
@@ -56,10 +56,10 @@ function reportError(line: string): number {
 }
 
 /** Writes the files and returns instructions for the user. */
-function secure(
+async function secure(
   { folder, nodeId, port, voters }: SecureArguments,
   hosts: readonly string[],
-): string {
+): Promise<string> {
   const root = resolve(folder);
   const own = join(root, `node-${nodeId}`);
   if (existsSync(own)) {
@@ -68,16 +68,16 @@ function secure(
     );
   }
   const secrets = new Secrets(root);
-  const clients = secrets.authority("clients");
-  const nodes = secrets.authority("nodes");
-  const admin = secrets.admin();
+  const clients = await secrets.authority("clients");
+  const nodes = await secrets.authority("nodes");
+  const admin = await secrets.admin();
   const name: readonly NamePart[] = [["CN", `node-${nodeId}`]];
   const options = { name, days: NODE_DAYS, hosts };
   const places = {
-    node: secrets.write(`node-${nodeId}/listener.pem`, both(makeIdentity(options, clients))),
+    node: secrets.write(`node-${nodeId}/listener.pem`, both(await makeIdentity(options, clients))),
     peer: secrets.write(
       `node-${nodeId}/peer.pem`,
-      both(makeIdentity({ ...options, uri: nodeUri(nodeId) }, nodes)),
+      both(await makeIdentity({ ...options, uri: nodeUri(nodeId) }, nodes)),
     ),
     clientsAuthority: secrets.write(`node-${nodeId}/clients-authority.pem`, clients.certificate),
     nodesAuthority: secrets.write(`node-${nodeId}/nodes-authority.pem`, nodes.certificate),
@@ -122,14 +122,14 @@ class Secrets {
   }
 
   /** Loads the authority, creating it on first use. */
-  authority(purpose: "clients" | "nodes"): Identity {
+  async authority(purpose: "clients" | "nodes"): Promise<Identity> {
     const name: readonly NamePart[] = [
       ["O", "Gofka"],
       ["CN", `authority for ${purpose} ${base64Of(randomBytes(6))}`],
     ];
     const file = join(this.#root, "authorities", `${purpose}.pem`);
     if (!existsSync(file)) {
-      const made = makeIdentity({ name, days: AUTHORITY_DAYS, isAuthority: true });
+      const made = await makeIdentity({ name, days: AUTHORITY_DAYS, isAuthority: true });
       this.write(`authorities/${purpose}.pem`, `${both(made)}`);
       this.write(`authorities/${purpose}.json`, JSON.stringify(name));
       return made;
@@ -143,7 +143,7 @@ class Secrets {
   }
 
   /** Loads the admin user that all nodes share, creating it on first use. */
-  admin(): InitialUser {
+  async admin(): Promise<InitialUser> {
     const file = join(this.#root, "authorities", ADMIN_FILE);
     if (existsSync(file)) return JSON.parse(readFileSync(file, "utf8")) as InitialUser;
     const password = randomBytes(PASSWORD_BYTES).toString("base64url");
@@ -158,7 +158,7 @@ class Secrets {
       stored: base64Of(storedKey),
       server: base64Of(serverKey),
     };
-    const authority = this.authority("clients").certificate;
+    const authority = (await this.authority("clients")).certificate;
     const path = this.write("client-authority.pem", authority);
     for (const [name, text] of Object.entries(
       clientFiles({ name: ADMIN, password }, path, authority),

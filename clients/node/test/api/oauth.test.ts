@@ -116,7 +116,7 @@ describe("a token configured by client properties", () => {
       "sasl.oauthbearer.token.endpoint.url": url,
       "sasl.jaas.config": credentials,
     });
-    await assert.rejects(supply(), /\/token gives none: the answer is 401 who are you\?/);
+    await assert.rejects(supply(), /\/token returned no token: HTTP status 401 who are you\?/);
     assert.equal(asked.length, 1);
   });
 
