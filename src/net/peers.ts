@@ -8,7 +8,7 @@ import type { ConnectionInjector, Server, ServerDuplexStream } from "@grpc/grpc-
 import { assert } from "../../protocol/src/base/assert.ts";
 import { bootstrapAddress } from "../../protocol/src/base/bootstrap-address.ts";
 import { inOne } from "../../protocol/src/base/bytes.ts";
-import { certificateDoubt, nodeIdIn } from "../../protocol/src/base/node-certificate.ts";
+import { certificateMismatch, nodeIdIn } from "../../protocol/src/base/node-certificate.ts";
 import { clearTimeout, setImmediate, setTimeout } from "../../protocol/src/base/timers.ts";
 import type { Outcome } from "../../protocol/src/base/outcome.ts";
 import { failure, success } from "../../protocol/src/base/outcome.ts";
@@ -147,7 +147,9 @@ function accept(
   const hello = helloFrom(call.metadata, lane);
   const { clusterId } = options.hello;
   const doubt =
-    isNamed && hello !== undefined ? certificateDoubt(hello.nodeId, certifiedNodeOf(call)) : null;
+    isNamed && hello !== undefined
+      ? certificateMismatch(hello.nodeId, certifiedNodeOf(call))
+      : null;
   if (doubt !== null) {
     events.refused?.(remoteOf(call), `it ${doubt}`);
     call.on("error", () => {});
@@ -286,7 +288,7 @@ async function open(
       const detail = `${bootstrapAddress(to)} belongs to cluster ${hello.clusterId}`;
       return stream.fail(failure("refused", detail));
     }
-    const doubt = tls?.isNamed === true ? certificateDoubt(hello.nodeId, certified) : null;
+    const doubt = tls?.isNamed === true ? certificateMismatch(hello.nodeId, certified) : null;
     if (doubt !== null) {
       return stream.fail(failure("refused", `the node at ${bootstrapAddress(to)} ${doubt}`));
     }

@@ -10,7 +10,7 @@ import type { Server, ServerOpts, Socket } from "node:net";
 import { createServer } from "node:net";
 import type { Server as TlsServer, TlsOptions, TLSSocket } from "node:tls";
 import { plainAddress } from "../../protocol/src/adapters/tcp.ts";
-import { NODE_TLS_BEGINS } from "../../protocol/src/base/node-certificate.ts";
+import { NODE_TLS_PREAMBLE } from "../../protocol/src/base/node-certificate.ts";
 import { failure, success } from "../../protocol/src/base/outcome.ts";
 import { clearTimeout, monotonicMs, setTimeout, wallMs } from "../../protocol/src/base/timers.ts";
 import type { TlsSettings } from "../../protocol/src/base/tls-settings.ts";
@@ -257,8 +257,8 @@ export class NodeTlsGate {
 
   /** Takes over the socket and returns true if its first bytes are the node prefix. */
   takes(socket: Socket, first: Uint8Array): boolean {
-    const { length } = NODE_TLS_BEGINS;
-    if (Buffer.compare(first.subarray(0, length), NODE_TLS_BEGINS) !== 0) return false;
+    const { length } = NODE_TLS_PREAMBLE;
+    if (Buffer.compare(first.subarray(0, length), NODE_TLS_PREAMBLE) !== 0) return false;
     hand(socket, first.subarray(length), this.#server);
     return true;
   }

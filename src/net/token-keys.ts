@@ -51,7 +51,7 @@ export class TokenKeyFollower {
    * Refreshes early because a token has an unknown key. Any client can trigger this, so it fetches
    * at most once every `retryMaxMs`.
    */
-  lookSoon(): void {
+  refreshSoon(): void {
     this.#isAwaited = true;
     if (this.#isRefreshing || this.#isStopped) return;
     // Until the first success, a retry is already scheduled.

@@ -278,7 +278,7 @@ async function followAllTokenKeys(
       return [name, follower];
     }),
   );
-  node.followTokenKeys([...followers.keys()], (listener) => followers.get(listener)?.lookSoon());
+  node.followTokenKeys([...followers.keys()], (listener) => followers.get(listener)?.refreshSoon());
   return () => followers.forEach((follower) => follower.stop());
 }
 

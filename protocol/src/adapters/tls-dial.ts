@@ -4,7 +4,7 @@ import { isIP } from "node:net";
 import type { Socket } from "node:net";
 import { connect as connectTls, createSecureContext } from "node:tls";
 import type { SecureContext, SecureContextOptions, TLSSocket } from "node:tls";
-import { NODE_TLS_BEGINS, nodeIdIn } from "../base/node-certificate.ts";
+import { NODE_TLS_PREAMBLE, nodeIdIn } from "../base/node-certificate.ts";
 import type { Outcome } from "../base/outcome.ts";
 import { failure, success } from "../base/outcome.ts";
 import type { TlsDialOptions } from "../base/tls-settings.ts";
@@ -15,16 +15,16 @@ const contexts = new WeakMap<TlsDialOptions, SecureContext>();
 
 /** Starts the handshake. Returns a fault if the key store or trust store can't be read. */
 export function secure(socket: Socket, dialed: string, tls: TlsDialOptions): Outcome<TLSSocket> {
-  const host = tls.hostToName ?? dialed;
+  const host = tls.expectedHost ?? dialed;
   try {
     const secureContext = dialContext(tls);
-    if (tls.isNode === true) socket.write(NODE_TLS_BEGINS);
+    if (tls.isNode === true) socket.write(NODE_TLS_PREAMBLE);
     return success(
       connectTls({
         socket,
         secureContext,
         ...(isIP(host) === 0 ? { servername: host } : {}),
-        ...(tls.believesAnybody === true ? { rejectUnauthorized: false } : {}),
+        ...(tls.skipsVerification === true ? { rejectUnauthorized: false } : {}),
         ...(tls.checksHost ? { host } : { checkServerIdentity: () => undefined }),
       }),
     );

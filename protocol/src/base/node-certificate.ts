@@ -30,7 +30,7 @@ export function nodeIdIn(certificate: Uint8Array): number | null {
 /**
  * Returns an error message if a peer's certificate doesn't match its claimed node id, or else null.
  */
-export function certificateDoubt(claimed: number, certified: number | null): string | null {
+export function certificateMismatch(claimed: number, certified: number | null): string | null {
   if (certified === claimed) return null;
   return certified === null
     ? `claims to be node ${claimed}, but has no node certificate`
@@ -56,4 +56,4 @@ function isSubjectAltName(extension: Der): boolean {
 }
 
 /** A node sends these bytes before its TLS handshake. No Kafka frame or handshake starts with them. */
-export const NODE_TLS_BEGINS: Uint8Array = new TextEncoder().encode("GofkaTl1");
+export const NODE_TLS_PREAMBLE: Uint8Array = new TextEncoder().encode("GofkaTl1");

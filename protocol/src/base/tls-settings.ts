@@ -34,9 +34,9 @@ export type TlsDialOptions = {
   /** Whether the server's certificate must match the host name. */
   readonly checksHost: boolean;
   /** Name to verify instead of the dialed host. */
-  readonly hostToName?: string;
+  readonly expectedHost?: string;
   /** Accept any certificate. For testing only. */
-  readonly believesAnybody?: boolean;
+  readonly skipsVerification?: boolean;
   /** Connect as a node, and expect a node certificate (see node-certificate.ts). */
   readonly isNode?: boolean;
 };

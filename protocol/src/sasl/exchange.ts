@@ -17,7 +17,7 @@ export type SaslStep =
 export type Refused = {
   readonly is: "refused";
   /** Message for the client. It's the same for an unknown user and a wrong password. */
-  readonly tells: string;
+  readonly errorMessage: string;
   /** Reason for the node's log. */
   readonly why: string;
 };

@@ -5,7 +5,7 @@
 // whereas TCP would keep backing off.
 
 import { lengthOf } from "../../../protocol/src/base/bytes.ts";
-import { certificateDoubt } from "../../../protocol/src/base/node-certificate.ts";
+import { certificateMismatch } from "../../../protocol/src/base/node-certificate.ts";
 import type { Fault, Outcome } from "../../../protocol/src/base/outcome.ts";
 import { failure, success } from "../../../protocol/src/base/outcome.ts";
 import { ignoreEvents } from "./dialer.ts";
@@ -224,7 +224,7 @@ function certificateProblem(
   ports: BulkPorts,
 ): string | null {
   if (ports.sockets.nodeTls === undefined) return null;
-  return certificateDoubt(nodeId, connection.certifiedNode ?? null);
+  return certificateMismatch(nodeId, connection.certifiedNode ?? null);
 }
 
 /**

@@ -59,8 +59,8 @@ export class OauthBearerExchange implements SaslExchange {
   }
 
   #refuse(why: string): SaslStep {
-    const tells =
+    const errorMessage =
       "Authentication failed during authentication due to invalid credentials with SASL mechanism OAUTHBEARER";
-    return { is: "refused", tells, why };
+    return { is: "refused", errorMessage, why };
   }
 }

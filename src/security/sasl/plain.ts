@@ -23,8 +23,8 @@ export class PlainExchange implements SaslExchange {
     const parts = textOf(message)?.split("\0");
     if (parts?.length !== 3) {
       const found = parts === undefined ? "no text" : `${parts.length}`;
-      const tells = `Invalid SASL/PLAIN response: expected 3 tokens, got ${found}`;
-      return { is: "refused", tells, why: tells };
+      const errorMessage = `Invalid SASL/PLAIN response: expected 3 tokens, got ${found}`;
+      return { is: "refused", errorMessage, why: errorMessage };
     }
     const [authorizationId = "", user = "", password = ""] = parts;
     if (user === "") return refused("Authentication failed: username not specified");
@@ -34,7 +34,7 @@ export class PlainExchange implements SaslExchange {
     const isRight = this.#areSame(password, known ?? "") && known !== undefined;
     if (!isRight) {
       const why = known === undefined ? "there is no such user" : "the password is wrong";
-      return { is: "refused", tells: INVALID, why: `${user}: ${why}` };
+      return { is: "refused", errorMessage: INVALID, why: `${user}: ${why}` };
     }
     if (authorizationId !== "" && authorizationId !== user) {
       return refused(
@@ -51,6 +51,6 @@ export class PlainExchange implements SaslExchange {
   }
 }
 
-function refused(tells: string): Refused {
-  return { is: "refused", tells, why: tells };
+function refused(errorMessage: string): Refused {
+  return { is: "refused", errorMessage, why: errorMessage };
 }

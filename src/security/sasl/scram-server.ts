@@ -136,8 +136,8 @@ export class ScramExchange implements SaslExchange {
     this.#isOver = true;
     const mechanism = this.#hash === "sha256" ? "SCRAM-SHA-256" : "SCRAM-SHA-512";
     // Kafka's message (`SaslServerAuthenticator`).
-    const tells = `Authentication failed during authentication due to invalid credentials with SASL mechanism ${mechanism}`;
-    return { is: "refused", tells, why };
+    const errorMessage = `Authentication failed during authentication due to invalid credentials with SASL mechanism ${mechanism}`;
+    return { is: "refused", errorMessage, why };
   }
 }
 

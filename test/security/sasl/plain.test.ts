@@ -30,11 +30,11 @@ describe("PLAIN", () => {
     ["\0alice\0hers\0", /expected 3 tokens, got 4$/],
     ["", /expected 3 tokens, got 1$/],
   ];
-  for (const [text, tells] of refused) {
+  for (const [text, errorMessage] of refused) {
     it(`rejects ${JSON.stringify(text)}`, () => {
       const step = take(text);
       assert.ok(step.is === "refused");
-      assert.match(step.tells, tells);
+      assert.match(step.errorMessage, errorMessage);
       assert.ok(!step.why.includes("hers"));
     });
   }

@@ -93,7 +93,7 @@ describe("SCRAM", () => {
     const wrong = login({ password: "pen" });
     const unknown = login({ user: "nobody" });
     assert.ok(wrong.end.is === "refused" && unknown.end.is === "refused");
-    assert.equal(unknown.end.tells, wrong.end.tells);
+    assert.equal(unknown.end.errorMessage, wrong.end.errorMessage);
     assert.notEqual(unknown.end.why, wrong.end.why);
     const client = new ScramClient("sha256", "a,b=c", fresh(18), true);
     const server = serverOf("sha256");

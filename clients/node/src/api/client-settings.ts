@@ -222,8 +222,8 @@ function tlsOf(options: TlsOptions): TlsDialOptions {
     authorities: ca === undefined ? null : storeOf("ca", ca),
     ...(own && { own: { ...own, keyPassword: passphrase } }),
     checksHost: rejectUnauthorized && (options.checkHostname ?? true),
-    believesAnybody: !rejectUnauthorized,
-    ...(servername === undefined ? {} : { hostToName: servername }),
+    skipsVerification: !rejectUnauthorized,
+    ...(servername === undefined ? {} : { expectedHost: servername }),
   };
 }
 

@@ -126,7 +126,7 @@ export const saslAuthenticate = handler({
     if (step.is === "refused") {
       connection.endAfterAnswers();
       const errorCode = ErrorCode.SASL_AUTHENTICATION_FAILED;
-      return { errorCode, errorMessage: step.tells, authBytes: noBytes };
+      return { errorCode, errorMessage: step.errorMessage, authBytes: noBytes };
     }
     return {
       errorCode: ErrorCode.NONE,

@@ -145,8 +145,8 @@ export class Login {
     if (step.is === "refused") return this.#refuse(step);
     if (this.#user !== undefined && this.#user !== step.user) {
       const why = `${this.#user} tried to reauthenticate as ${step.user}`;
-      const tells = "Cannot change principals during re-authentication";
-      return this.#refuse({ is: "refused", tells, why });
+      const errorMessage = "Cannot change principals during re-authentication";
+      return this.#refuse({ is: "refused", errorMessage, why });
     }
     this.#user = step.user;
     this.#isByToken = step.isByToken === true;
