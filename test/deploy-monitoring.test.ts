@@ -1,4 +1,4 @@
-// What dashboards and alerts ask for is there: each metric by its name, with the labels that are chosen by or shown.
+// Every metric and label that the dashboards and alerts query exists.
 
 import assert from "node:assert/strict";
 import { spawnSync } from "node:child_process";
@@ -56,7 +56,7 @@ async function scrapedNode(): Promise<Scraped> {
   return parseMetrics(await answer.text());
 }
 
-/** Each metric of a query, with the labels that it is asked by. */
+/** Returns the metrics in a query, with the labels that it filters or groups by. */
 function asked(expr: string): readonly { name: string; labels: readonly string[] }[] {
   const grouped = [...expr.matchAll(/\bby \(([^)]*)\)/g)].flatMap(([, list]) => list!.split(", "));
   return [...expr.matchAll(/\b((?:gofka|kafka|process)_\w+)(?:\{([^}]*)\})?/g)].map(
@@ -77,7 +77,7 @@ describe("dashboards and alerts", () => {
   );
   const all = [...panels, ...alerts.map(({ name, expr }) => ({ where: name, expr }))];
 
-  it("ask for what a node tells", async () => {
+  it("query only metrics that a node exports", async () => {
     const { samples } = await scrapedNode();
     for (const { where, expr } of all) {
       const metrics = asked(expr);
@@ -94,7 +94,7 @@ describe("dashboards and alerts", () => {
   });
 
   const hasPromtool = spawnSync("promtool", ["--version"]).status === 0;
-  it("are rules that Prometheus takes", { skip: !hasPromtool }, () => {
+  it("pass promtool's checks", { skip: !hasPromtool }, () => {
     const folder = join(import.meta.dirname, "../deploy/monitoring");
     const checks = [
       ["check", "rules", join(folder, "rules.yaml")],

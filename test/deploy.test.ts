@@ -1,4 +1,4 @@
-// What deploy/ tells people to run is what a node takes: commands, settings, ports, and the unit.
+// Checks the commands, settings, ports and systemd unit in deploy/ against what a node accepts.
 
 import { strict as assert } from "node:assert";
 import { spawn, spawnSync } from "node:child_process";
@@ -32,7 +32,7 @@ function settingsOf(text: string): BrokerSettings {
   return resolved.settings;
 }
 
-/** Lists written as `name: ["a", "b"]`. */
+/** Parses lists written as `name: ["a", "b"]`. */
 function listsOf(text: string, name: string): string[][] {
   const found = [...text.matchAll(new RegExp(`^ *${name}: (\\[.*\\])$`, "gm"))];
   return found.map(([, list]) => JSON.parse(list!) as string[]);
@@ -41,7 +41,7 @@ function listsOf(text: string, name: string): string[][] {
 const compose = read("compose.yaml");
 
 describe("deploy/compose.yaml", () => {
-  it("starts three nodes of one cluster, each told to clients by the port it is published at", () => {
+  it("starts a three-node cluster in which each node advertises its published port", () => {
     const commands = listsOf(compose, "command");
     assert.equal(commands.length, 3);
     const ids = commands.map((command, at) => {
@@ -57,7 +57,7 @@ describe("deploy/compose.yaml", () => {
       assert.deepEqual([host, port, advertised?.port], ["::", inside, published]);
       const { interBrokerListener } = settings.replication;
       const between = settings.listeners.find(({ name }) => name === interBrokerListener);
-      // Where clients are sent to is another place inside a container.
+      // The address advertised to clients isn't reachable from inside a container.
       assert.equal(between?.advertised?.port, between?.port);
       assert.match(compose, new RegExp(`^  ${between?.advertised?.host}:$`, "m"));
       const { voters, listen } = settings.quorum;
@@ -69,13 +69,13 @@ describe("deploy/compose.yaml", () => {
     assert.equal(new Set(ids).size, 1);
   });
 
-  it("has one service build the image that all run", () => {
+  it("builds the image in one service and uses it in all", () => {
     assert.equal(compose.match(/^ +build:$/gm)?.length, 1);
     assert.equal(compose.match(/^ +image: gofka\n(?: +#.*\n)* +pull_policy: never$/gm)?.length, 1);
   });
 });
 
-/** A node started with options that Node does not allow there would end at once. */
+/** Node exits immediately if NODE_OPTIONS has an option that isn't allowed there. */
 function assertNodeTakes(options: string | undefined): void {
   assert.ok(options);
   const env = { ...process.env, NODE_OPTIONS: options };
@@ -83,7 +83,7 @@ function assertNodeTakes(options: string | undefined): void {
   assert.equal(status, 0, stderr);
 }
 
-/** Where the health of a node is asked for. */
+/** Returns the health check URLs in a file. */
 function healthUrls(text: string): readonly URL[] {
   return [...text.matchAll(/http:\/\/127\.0\.0\.1:\d+\/health\/\w+/g)].map(([url]) => new URL(url));
 }
@@ -99,20 +99,20 @@ function assertAnswers(text: string, { http }: BrokerSettings): void {
 }
 
 describe("deploy/Dockerfile", () => {
-  it("asks a node for its health where it answers", () => {
+  it("checks health on the node's HTTP port", () => {
     const files = ["container", "node-1", "node-2", "node-3"];
     for (const name of files)
       assertAnswers(read("Dockerfile"), settingsOf(read(`${name}.properties`)));
   });
 
-  it("answers scrapes by the container's name", () => {
+  it("accepts scrapes addressed to the container's name", () => {
     const names = { container: "gofka", "node-1": "gofka-1" };
     for (const [file, name] of Object.entries(names)) {
       assert.ok(isOwnName(`${name}:9404`, settingsOf(read(`${file}.properties`)).http!), name);
     }
   });
 
-  it("asks for health where a node tells of it, and else whether it takes connections", async () => {
+  it("falls back to a connection check if there is no health endpoint", async () => {
     const [, words] = /^HEALTHCHECK[^[]*(\[.*\])$/m.exec(read("Dockerfile"))!;
     const [, flag, program] = JSON.parse(words!) as string[];
     const judge = async (httpPort: number, port: number) => {
@@ -134,7 +134,7 @@ describe("deploy/Dockerfile", () => {
     assert.equal(await judge(httpPort, port), 1);
   });
 
-  it("gives Node options that it takes", () => {
+  it("sets valid NODE_OPTIONS", () => {
     assertNodeTakes(/^ENV NODE_OPTIONS=(.*)$/m.exec(read("Dockerfile"))?.[1]);
   });
 
@@ -158,7 +158,7 @@ describe("deploy/helm/gofka", () => {
   const chart = join(import.meta.dirname, "../deploy/helm/gofka");
   const hasHelm = spawnSync("helm", ["version"]).status === 0;
 
-  it("has settings that each of its nodes takes, the voters and those behind them", (t) => {
+  it("has valid settings for voters and for additional nodes", (t) => {
     const template = read("helm/gofka/templates/settings.yaml");
     const lines = /server\.properties: \|\n((?: {4}.*\n)*)/.exec(template)![1]!.split("\n");
     const fixed = lines.filter((line) => !line.includes("{{")).map((line) => line.trim());
@@ -179,7 +179,7 @@ describe("deploy/helm/gofka", () => {
     }
   });
 
-  it("answers scrapes by the names of its pods and their service", { skip: !hasHelm }, () => {
+  it("accepts scrapes addressed to its pods and their service", { skip: !hasHelm }, () => {
     const own = ["--set", String.raw`settings.gofka\.http\.names=own.example`];
     const words = ["template", "log", chart, "--namespace", "shop", ...own];
     const { stdout } = spawnSync("helm", words, { encoding: "utf8" });
@@ -190,7 +190,7 @@ describe("deploy/helm/gofka", () => {
     }
   });
 
-  it("is a chart that Helm takes", { skip: !hasHelm }, () => {
+  it("passes helm lint and helm template", { skip: !hasHelm }, () => {
     const all = ["--set", "monitoring.podMonitor=true,monitoring.rules=true"];
     for (const words of [
       ["lint", "--strict", chart],
@@ -203,7 +203,10 @@ describe("deploy/helm/gofka", () => {
 });
 
 describe("deploy/gofka.service", () => {
-  /** What it does until the node has started, beside a node with this process and these settings. */
+  /**
+   * Runs the unit's ExecStartPost for a node with these settings and this pid, and returns its exit
+   * code.
+   */
   async function awaitStart(t: TestContext, settings: string, pid: number): Promise<number | null> {
     const [, lines] = /^ExecStartPost=\/usr\/bin\/env node -e '([^']*)'$/m.exec(
       read("gofka.service"),
@@ -211,33 +214,37 @@ describe("deploy/gofka.service", () => {
     const file = join(scratchDirectory(t), "server.properties");
     writeFileSync(file, settings);
     const program = lines!.replaceAll("\\\n", " ").replace("/etc/gofka/server.properties", file);
-    assert.doesNotMatch(program, /[\\%$]/, "systemd would put something else there");
+    assert.doesNotMatch(program, /[\\%$]/, "systemd would expand this");
     const env = { ...process.env, MAINPID: String(pid) };
     const waiting = spawn(process.execPath, ["-e", program], { env, timeout: 20_000 });
     return (await once(waiting, "exit"))[0] as number | null;
   }
 
   const isLinux = process.platform === "linux";
-  it("has started once the node answers, wherever it does", { skip: !isLinux }, async (t) => {
-    const asked: (string | undefined)[] = [];
-    const health = createHttpServer(({ url }, answer) => {
-      asked.push(url);
-      answer.end();
-    });
-    health.listen(0, "127.0.0.2");
-    await once(health, "listening");
-    const { port } = health.address() as AddressInfo;
-    const settings = `node.id=1\ngofka.http.host=127.0.0.2\ngofka.http.port=${port}\n`;
-    assert.equal(await awaitStart(t, settings, process.pid), 0);
-    health.close();
-    const routes = new Routes(healthRoutes);
-    assert.deepEqual(
-      asked.map((path) => "route" in routes.find("GET", path!)),
-      [true],
-    );
-  });
+  it(
+    "finishes starting once the node responds on its configured address",
+    { skip: !isLinux },
+    async (t) => {
+      const asked: (string | undefined)[] = [];
+      const health = createHttpServer(({ url }, answer) => {
+        asked.push(url);
+        answer.end();
+      });
+      health.listen(0, "127.0.0.2");
+      await once(health, "listening");
+      const { port } = health.address() as AddressInfo;
+      const settings = `node.id=1\ngofka.http.host=127.0.0.2\ngofka.http.port=${port}\n`;
+      assert.equal(await awaitStart(t, settings, process.pid), 0);
+      health.close();
+      const routes = new Routes(healthRoutes);
+      assert.deepEqual(
+        asked.map((path) => "route" in routes.find("GET", path!)),
+        [true],
+      );
+    },
+  );
 
-  it("has failed when the node has ended, and does not wait for one that answers no HTTP", async (t) => {
+  it("fails if the node has exited, and doesn't wait for a node without HTTP", async (t) => {
     const ended = spawn(process.execPath, ["-e", ""]);
     await once(ended, "exit");
     const server = createServer().listen(0, "127.0.0.1");
@@ -248,13 +255,13 @@ describe("deploy/gofka.service", () => {
     assert.equal(await awaitStart(t, "# gofka.http.port=9404\n", ended.pid!), 0);
   });
 
-  it("lets a node write its audit log where the documentation has it", () => {
+  it("allows the audit log directory that the documentation uses", () => {
     const security = readFileSync(join(import.meta.dirname, "../docs/SECURITY.md"), "utf8");
     const [, directory] = /gofka\.audit\.dir=\/var\/log\/(\S+?)`/.exec(security)!;
     assert.match(read("gofka.service"), new RegExp(`^LogsDirectory=${directory}$`, "m"));
   });
 
-  it("starts a node with settings that it takes", () => {
+  it("starts a node with valid settings", () => {
     const [, line] = /^ExecStart=\/usr\/bin\/env gofka (.*)$/m.exec(read("gofka.service"))!;
     const parsed = parseArguments(line!.split(" "));
     assert.ok(parsed.command === "start");
@@ -266,7 +273,7 @@ describe("deploy/gofka.service", () => {
     assert.deepEqual(secured.quorum.tls?.key, key);
   });
 
-  it("has settings for a single node, which only its machine reaches", () => {
+  it("includes settings for a single node that only listens locally", () => {
     const { quorum, listeners, logDirectory } = settingsOf(read("single-node.properties"));
     assert.equal(quorum.voters.length, 1);
     assert.deepEqual(
@@ -276,11 +283,11 @@ describe("deploy/gofka.service", () => {
     assert.ok(read("gofka.service").includes(`--data-dir ${logDirectory}\n`));
   });
 
-  it("gives Node options that it takes", () => {
+  it("sets valid NODE_OPTIONS", () => {
     assertNodeTakes(/^Environment=NODE_OPTIONS=(.*)$/m.exec(read("gofka.service"))?.[1]);
   });
 
-  it("gives up where it starts in vain again and again", () => {
+  it("stops restarting a node that keeps failing at startup", () => {
     const unit = read("gofka.service");
     const numberOf = (name: string): number =>
       Number(new RegExp(`^${name}=(\\d+)$`, "m").exec(unit)?.[1]);
@@ -291,7 +298,7 @@ describe("deploy/gofka.service", () => {
 
   const verify = "/usr/bin/systemd-analyze";
   const isThere = spawnSync(verify, ["--version"]).status === 0;
-  it("is a unit that systemd understands", { skip: !isThere }, (t) => {
+  it("passes systemd-analyze verify", { skip: !isThere }, (t) => {
     const unit = join(scratchDirectory(t), "gofka.service");
     copyFileSync(join(import.meta.dirname, "../deploy/gofka.service"), unit);
     const { stderr } = spawnSync(verify, ["verify", unit], { encoding: "utf8" });

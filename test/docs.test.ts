@@ -1,4 +1,4 @@
-// The generated parts of the documentation follow the code.
+// Checks that generated documentation is up to date, and that links and paths exist.
 
 import assert from "node:assert/strict";
 import { existsSync, readdirSync, readFileSync } from "node:fs";
@@ -24,7 +24,7 @@ const pages = [
 
 const textOf = (page: string): string => readFileSync(join(root, page), "utf8");
 
-/** What `#...` may name on a page: its headings, as GitHub writes them. */
+/** Returns a page's heading anchors, as GitHub generates them. */
 function anchorsOf(page: string): readonly string[] {
   const withoutCode = textOf(page).replaceAll(/^```[^]*?^```/gm, "");
   return [...withoutCode.matchAll(/^#+ (.*)$/gm)].map((match) =>
@@ -35,7 +35,7 @@ function anchorsOf(page: string): readonly string[] {
   );
 }
 
-/** Whether a link of the page finds its file, and the heading in it. */
+/** Returns true if the link's file and heading exist. */
 function leadsSomewhere(page: string, link: string): boolean {
   const [path = "", anchor] = link.split("#");
   const target = path === "" ? page : join(dirname(page), path);
@@ -45,11 +45,11 @@ function leadsSomewhere(page: string, link: string): boolean {
 
 describe("documentation", () => {
   for (const [page, { is, shouldBe }] of renderedPages()) {
-    test(`${page} is up to date (else: node tools/docs.ts)`, () => assert.equal(is, shouldBe));
+    test(`${page} is up to date (run node tools/docs.ts)`, () => assert.equal(is, shouldBe));
   }
 
   for (const page of pages) {
-    test(`links of ${page} lead somewhere`, () => {
+    test(`links in ${page} resolve`, () => {
       const links = [...textOf(page).matchAll(/\]\((?!https?:)([^)\s]+)\)/g)].map(
         (match) => match[1]!,
       );
@@ -74,7 +74,7 @@ describe("documentation", () => {
     });
   }
 
-  test("the foreign runners know the same APIs as the node", () => {
+  test("the foreign test runners list the same APIs as the node", () => {
     assert.deepEqual([...servedApis].sort(), handlers.map(({ name }) => name).sort());
   });
 });

@@ -1,5 +1,5 @@
-// The published package in a project that has it installed: `import`, `require` and bundles get the same library, and
-// every kind of module resolution its types.
+// The published package, installed in a project. `import`, `require` and bundlers get the same
+// library, and every module resolution mode finds its types.
 
 import { strict as assert } from "node:assert";
 import { cpSync, existsSync, mkdtempSync, readFileSync, rmSync, symlinkSync } from "node:fs";
@@ -24,7 +24,7 @@ before(() => {
 });
 after(() => project.remove());
 
-/** Starts a node and prints how it went; `Gofka` and `StartRefused` are there. */
+/** Starts a node and prints the result. Expects `Gofka` and `StartRefused` in scope. */
 const start = `
   Gofka.start({ config: { "num.partition": 1 } })
     .catch((error) => console.log("refused", error instanceof StartRefused))
@@ -53,7 +53,7 @@ describe("the package", () => {
     assert.equal(output, `true\ntrue\ntrue\n${names}\n`);
   });
 
-  it("has the client in a file of its own, the same for import and require", () => {
+  it("exports the client separately, identically for import and require", () => {
     const program = `
       import { createRequire } from "node:module";
       import * as imported from "gofka/client";
@@ -64,7 +64,7 @@ describe("the package", () => {
     assert.equal(project.runFile("client.mjs", program).output, "true\nfunction\n");
   });
 
-  it("runs topologies, also on threads that import them", () => {
+  it("runs topologies, including on worker threads", () => {
     project.write("topology.mjs", streamsTopology);
     const { output } = project.runFile("streams.mjs", streamsProgram);
     assert.equal(output, "hello 2\nhello 2\nNOT_RUNNING\n");
@@ -77,7 +77,7 @@ describe("the package", () => {
     assert.deepEqual(project.runFile("imported.mjs", imported), started);
   });
 
-  it("starts a node where there is no compile cache, as in Deno", () => {
+  it("starts a node without a compile cache, as in Deno", () => {
     const without = `for (const name of ["getCompileCacheDir", "enableCompileCache"]) {
       delete require("node:module")[name];
     }`;
@@ -90,7 +90,7 @@ describe("the package", () => {
     );
   });
 
-  it("installs no package that has an install script, which pnpm refuses", () => {
+  it("has no dependency with an install script, which pnpm would reject", () => {
     type Entry = { readonly dev?: boolean; readonly hasInstallScript?: boolean };
     const lock = readFileSync(join(root, "package-lock.json"), "utf8");
     const { packages } = JSON.parse(lock) as { packages: Record<string, Entry> };
@@ -100,7 +100,7 @@ describe("the package", () => {
     assert.deepEqual(scripted, []);
   });
 
-  it("starts a cluster with its dependencies alone", () => {
+  it("starts a cluster with only its runtime dependencies", () => {
     const program = `
       const { Gofka } = require("gofka");
       Gofka.startCluster({ nodes: 2, workers: 1 }).then((cluster) => cluster.stop());
@@ -116,7 +116,7 @@ describe("the package", () => {
     assert.match(output, /pass 1$/m);
   });
 
-  it("runs the README's test, which also ends if it fails", () => {
+  it("runs the README's test, which exits even if it fails", () => {
     const readme = readFileSync(join(root, "README.md"), "utf8");
     const [example] = /^\/\/ orders\.test\.mjs[^]*?(?=^```)/m.exec(readme)!;
     assert.equal(project.runFile("orders.test.mjs", example).status, 0);
@@ -124,7 +124,7 @@ describe("the package", () => {
     assert.equal(project.runFile("failing.test.mjs", failing).status, 1);
   });
 
-  it("has the command", () => {
+  it("includes the gofka command", () => {
     const { version } = JSON.parse(readFileSync(join(root, "package.json"), "utf8"));
     const { status, output } = project.run(["node_modules/gofka/dist/main.js", "--version"]);
     assert.deepEqual({ status, output }, { status: 0, output: `gofka ${version}\n` });
@@ -140,7 +140,7 @@ describe("a bundle of a program that uses the package", () => {
     await build({ stdin, outfile, bundle: true, platform: "node", logLevel, ...options });
   };
 
-  it("runs where the package is installed, and says so elsewhere", async () => {
+  it("runs if the package is installed, and explains the problem otherwise", async () => {
     const elsewhere = mkdtempSync(join(tmpdir(), "gofka-bundle-"));
     for (const [name, format] of [
       ["bundle.mjs", "esm"],
@@ -182,7 +182,7 @@ const bundledClient = `
     .then(() => producer.disconnect());
 `;
 
-/** What the package has exported since its first version. */
+/** Uses the exports of the first version. */
 const program = `
 import { Gofka, StartRefused } from "gofka";
 import type {
@@ -270,7 +270,7 @@ export async function main(options: ProducerOptions): Promise<string | undefined
 `;
 
 describe("types of the package", () => {
-  it("of the client need those of Node", () => {
+  it("need @types/node for the client", () => {
     project.install("@types/node");
     project.write("client.mts", clientProgram);
     const resolved = { module: "node16", moduleResolution: "node16" };
@@ -284,7 +284,7 @@ describe("types of the package", () => {
     ["program.mts", "nodenext", "nodenext"],
     ["program.ts", "esnext", "bundler"],
   ] as const) {
-    it(`need none of other packages: ${file}, ${moduleResolution}`, () => {
+    it(`don't depend on other packages: ${file}, ${moduleResolution}`, () => {
       project.write(file, program);
       const compiled = project.compile([file], { module, moduleResolution });
       assert.deepEqual(compiled, { status: 0, output: "" });
@@ -292,8 +292,8 @@ describe("types of the package", () => {
   }
 });
 
-describe("an older Node", () => {
-  it("is told what is needed", () => {
+describe("an unsupported Node version", () => {
+  it("gets a message with the required version", () => {
     for (const version of ["22.15.0", "22.23.1", "23.8.0", "24.0.0", "100.1.0"]) {
       assert.equal(nodeVersionProblem(version), undefined);
     }
@@ -305,7 +305,7 @@ describe("an older Node", () => {
     }
   });
 
-  it("is told so when it loads the library, too", () => {
+  it("gets the same message when it loads the library", () => {
     const older = 'Object.defineProperty(process.versions, "node", { value: "20.20.2" });';
     const program = `${older} try { require("gofka"); } catch (error) { console.log(error.message); }`;
     assert.match(
@@ -328,7 +328,7 @@ describe("the simulator in the package", () => {
 });
 
 describe("a clone that another project installs", () => {
-  it("is compiled as it is installed, and not for itself", (t) => {
+  it("is built when it's installed as a dependency, but not by its own npm install", (t) => {
     const clone = mkdtempSync(join(tmpdir(), "gofka-clone-"));
     t.after(() => rmSync(clone, { recursive: true }));
     const buildFiles = ["tools", "package.json", "tsconfig.json", "tsconfig.build.json"];

@@ -1,4 +1,4 @@
-// ACLs on nodes as they are started: they hold on every worker thread and node, and over restarts.
+// ACLs on real nodes: they apply on every worker and node, and survive restarts.
 
 import { strict as assert } from "node:assert";
 import { mkdirSync, writeFileSync } from "node:fs";
@@ -82,7 +82,7 @@ async function topicsSeen(client: TestClient): Promise<string[]> {
 }
 
 describe("a node with StandardAuthorizer", () => {
-  it("keeps to its ACLs, and keeps them over a restart", async (t) => {
+  it("enforces its ACLs before and after a restart", async (t) => {
     const directory = join(scratchDirectory(t), "data");
     const first = await start(t, directory, { "super.users": "User:ANONYMOUS" });
     for (const topic of ["open", "closed"]) await first.client.createTopic(topic);
@@ -122,8 +122,8 @@ describe("a node with StandardAuthorizer", () => {
   });
 });
 
-describe("a data directory of Kafka", () => {
-  it("brings its ACLs", async (t) => {
+describe("a Kafka data directory", () => {
+  it("keeps its ACLs", async (t) => {
     const directory = scratchDirectory(t);
     const identity = `cluster.id=${"c".repeat(21)}A\nnode.id=1\nversion=1\n`;
     writeFileSync(join(directory, "meta.properties"), identity);
@@ -153,7 +153,7 @@ describe("a data directory of Kafka", () => {
 });
 
 describe("a cluster with StandardAuthorizer", () => {
-  it("has every node keep to ACLs, and refuses nothing to its nodes", async (t) => {
+  it("enforces ACLs on every node, but not on traffic between nodes", async (t) => {
     const cluster = await threeNodes(t, {
       ...authorizer,
       "allow.everyone.if.no.acl.found": "true",
@@ -162,7 +162,7 @@ describe("a cluster with StandardAuthorizer", () => {
     });
     const clients = [0, 1, 2].map((at) => cluster.client(at));
     const ofCluster = { resourceType: CLUSTER, resourceName: "kafka-cluster" };
-    // Clients may do this with the cluster, and nothing else.
+    // These are the only cluster operations that clients are allowed.
     await eventually("the ACLs are made", async () => {
       const made = await createAcls(
         clients[0]!,
@@ -173,7 +173,7 @@ describe("a cluster with StandardAuthorizer", () => {
       return made.every((error) => error === "NONE");
     });
     for (const [at, client] of clients.entries()) {
-      await eventually("the ACLs have come to each node", async () => {
+      await eventually("every node has the ACLs", async () => {
         const { topics } = await client.metadata(["closed"]);
         return topics[0]?.errorCode === ErrorCode.TOPIC_AUTHORIZATION_FAILED;
       });

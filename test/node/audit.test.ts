@@ -1,5 +1,5 @@
-// The audit log of a node: who came in, who was refused, who changed what, and by which rule; no secrets, and a storm is
-// counted.
+// A node's audit log: logins, denials and changes with the deciding rule. It contains no secrets,
+// and summarizes bursts as counts.
 
 import { strict as assert } from "node:assert";
 import { existsSync, readFileSync } from "node:fs";
@@ -66,13 +66,13 @@ async function configure(client: TestClient, resource: [number, string], name: s
   assert.equal(responses[0]!.errorCode, 0);
 }
 
-/** What is said on a topic to everybody with that name. */
+/** An ACL for all topics with this prefix. */
 const acl = (principal: string, operation: number, permissionType: number, prefix: string) => ({
   ...{ resourceType: TOPIC, resourceName: prefix, resourcePatternType: 4, host: "*" },
   ...{ principal, operation, permissionType },
 });
 
-it("an audit log has logins, refusals and changes, each with its rule", async (t) => {
+it("the audit log records logins, denials and changes, each with its rule", async (t) => {
   const { node, as, text, lines } = await auditedNode(t);
   await using _ = node;
   using alice = as("alice", "hers");
@@ -114,13 +114,13 @@ it("an audit log has logins, refusals and changes, each with its rule", async (t
   }
   const ofBob = () =>
     lines().filter(({ event, user }) => event === "denied" && user === "User:bob");
-  assert.equal(ofBob().length, 10, "a storm is counted");
+  assert.equal(ofBob().length, 10, "a burst is summarized");
   await node.stop();
-  assert.ok(Number(ofBob().at(-1)!["notWritten"]) >= 21, "what was counted is told at the end");
+  assert.ok(Number(ofBob().at(-1)!["notWritten"]) >= 21, "the count is written at shutdown");
   assert.doesNotMatch(text(), /hers|his-own|guessed|123456/);
 });
 
-it("an audit log has reads only where they are asked for, and counts them", async (t) => {
+it("the audit log records reads only if enabled, and counts repeats", async (t) => {
   const { node, as, lines } = await auditedNode(t);
   await using _ = node;
   using alice = as("alice", "hers");
@@ -138,8 +138,8 @@ it("an audit log has reads only where they are asked for, and counts them", asyn
   ]);
 });
 
-test("every API that changes something for others is in the audit log", () => {
-  /** Records of transactions, and topics that are made in passing. */
+test("the audit log covers every API that changes shared state", () => {
+  /** These only create topics implicitly or write transaction markers. */
   const others = ["Metadata", "WriteTxnMarkers"];
   const changing = handlers
     .filter(({ name }) => !others.includes(name))

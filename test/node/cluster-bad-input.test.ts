@@ -1,5 +1,5 @@
-// What a cluster is told wrongly, by mistake or on purpose: each time one clear line, no state changed,
-// and everything goes on.
+// Bad input on a cluster's controller ports. Each case logs one clear line, changes no state, and
+// leaves the cluster running.
 
 import { strict as assert } from "node:assert";
 import { readFileSync, rmSync } from "node:fs";
@@ -30,7 +30,7 @@ function controllersOf({ controllerServers }: GofkaCluster): string[] {
   return controllerServers.split(",");
 }
 
-/** A node beside those of the cluster. */
+/** Starts an additional node outside of the cluster. */
 function startNode(
   t: TestContext,
   cluster: GofkaCluster,
@@ -55,7 +55,7 @@ function logged(cluster: GofkaCluster, nodeId: number, what: string): Promise<vo
   );
 }
 
-/** Resolves when the other side has hung up. */
+/** Resolves when the other side closes the connection. */
 async function sayRaw(address: string, bytes: Uint8Array): Promise<void> {
   await new Promise<void>((resolve) => {
     const socket = connect({ ...addressOf(address) }, () => socket.write(bytes));
@@ -66,7 +66,7 @@ async function sayRaw(address: string, bytes: Uint8Array): Promise<void> {
   });
 }
 
-/** As a node of that number; says these messages, and resolves with how the stream ended. */
+/** Sends messages as the given node, and returns how the stream ended. */
 async function sayAs(
   cluster: GofkaCluster,
   nodeId: number,
@@ -86,7 +86,7 @@ async function sayAs(
   });
 }
 
-/** A head of msgpack, in the frame that nodes put around it. */
+/** Wraps a msgpack head in the frame that nodes use. */
 function framed(head: Uint8Array): Uint8Array {
   const bytes = new Uint8Array(8 + head.length);
   new DataView(bytes.buffer).setUint32(0, head.length);
@@ -94,7 +94,7 @@ function framed(head: Uint8Array): Uint8Array {
   return bytes;
 }
 
-/** A gRPC message that says it has a gibibyte, on a stream of its own. */
+/** Sends a gRPC message that declares a size of 1 GiB, on a new stream. */
 async function sayGibibyte(address: string, clusterId: string): Promise<number> {
   const session = connectHttp2(`http://${address}`);
   session.on("error", () => {});
@@ -124,8 +124,8 @@ async function sayGibibyte(address: string, clusterId: string): Promise<number> 
 
 const RESOURCE_EXHAUSTED = 8;
 
-describe("three nodes that are told nonsense", () => {
-  it("say so in a line, change nothing, and go on", async (t) => {
+describe("three nodes that receive invalid input", () => {
+  it("log one line, change nothing, and keep running", async (t) => {
     await using cluster = await Gofka.startCluster({ config: quick });
     using client = new TestClient(cluster.bootstrapServers.split(",")[0]!);
     await client.createTopic("before", 3);
@@ -133,7 +133,7 @@ describe("three nodes that are told nonsense", () => {
     const { clusterId } = before;
     const [first] = controllersOf(cluster);
 
-    // Garbage, Kafka's protocol, and HTTP/2 that is none.
+    // Garbage, a Kafka request, and malformed HTTP/2.
     await sayRaw(first!, Buffer.from("nonsense\r\n\r\n".repeat(100)));
     await sayRaw(first!, Buffer.from("0000000a00120000000000070000", "hex"));
     await sayRaw(
@@ -152,7 +152,7 @@ describe("three nodes that are told nonsense", () => {
     await logged(cluster, 1, "nested more than 32 deep");
     assert.equal(await sayAs(cluster, 42, clusterId, [framed(Uint8Array.of(0xc1))]), "closed");
     await logged(cluster, 1, "no value begins at byte 0");
-    // Of a version that names its channels otherwise.
+    // A message from a version with different channel names.
     assert.equal(await sayAs(cluster, 43, clusterId, [framed(Uint8Array.of(0x01))]), "closed");
     await logged(cluster, 1, "the message has no channel");
     const large = await sayAs(cluster, 44, clusterId, [new Uint8Array(17 * 1024 * 1024)]);
@@ -178,7 +178,7 @@ describe("three nodes that are told nonsense", () => {
     await own.heard(/belongs to cluster A{22}, this one to [\w-]{22}/);
 
     const idsOf = ({ members }: typeof before) => members.map(({ nodeId }) => nodeId).join();
-    await until("all is as it was", async () => {
+    await until("the cluster is unchanged", async () => {
       const after = await cluster.describe();
       return (
         after !== undefined &&
@@ -190,7 +190,7 @@ describe("three nodes that are told nonsense", () => {
     await client.createTopic("after", 1);
   });
 
-  it("give a new disk the vote, and none to a voter that was removed", async () => {
+  it("let a replaced disk vote, but not a voter that was removed", async () => {
     await using cluster = await Gofka.startCluster({ config: quick });
     const victim = cluster.nodes.find(({ nodeId }) => nodeId === 3)!;
     const disk = dataOf(cluster.directory, 3);
@@ -213,8 +213,8 @@ describe("three nodes that are told nonsense", () => {
     };
     const leader = await cluster.controller();
     using client = new TestClient(leader.bootstrapServers);
-    await until("it has no vote any more", async () => {
-      // Who leads may have changed: then it is asked once more.
+    await until("it is no longer a voter", async () => {
+      // Retried, because the leader may have changed.
       await new Promise((resolve) => client.cluster.callAny(removeApi, removal, resolve));
       const view = await cluster.describe();
       return (
@@ -225,7 +225,7 @@ describe("three nodes that are told nonsense", () => {
 
     await victim.stop();
     await victim.start();
-    await until("it looks on and has no vote", async () => {
+    await until("it is an observer", async () => {
       const view = await cluster.describe();
       const own = view?.members.find(({ nodeId }) => nodeId === 3);
       return own?.isVoter === false && own.lag === 0 && view?.aliveBrokers.includes(3) === true;
@@ -234,7 +234,9 @@ describe("three nodes that are told nonsense", () => {
   });
 });
 
-/** Voter 2 of a list that leads this one to the cluster: its own door is another. */
+/**
+ * Settings for voter 2, with a voter list that points at the cluster but at a different own port.
+ */
 function roleOfVoter(first: string): Record<string, string> {
   return {
     "process.roles": "broker,controller",

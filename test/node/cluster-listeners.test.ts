@@ -1,4 +1,4 @@
-// What the nodes of a cluster tell clients of one another, and nodes that meet at IPv6 addresses.
+// The addresses that a cluster advertises to clients, and nodes that connect over IPv6.
 
 import { strict as assert } from "node:assert";
 import { join } from "node:path";
@@ -41,7 +41,7 @@ async function twoNodes(
 async function brokersAt(address: string): Promise<string[]> {
   using client = new TestClient(address);
   let brokers: readonly { nodeId: number; host: string; port: number }[] = [];
-  await until("both are told of", async () => {
+  await until("both nodes are advertised", async () => {
     ({ brokers } = await client.metadata([]));
     return brokers.length === 2;
   });
@@ -49,7 +49,7 @@ async function brokersAt(address: string): Promise<string[]> {
 }
 
 describe("a cluster whose nodes have two listeners each", () => {
-  it("tells every client of all nodes by the listener it came in by", async (t) => {
+  it("advertises all nodes on the listener that the client connected to", async (t) => {
     const inside = await freePorts(2);
     const outside = await freePorts(2);
     await twoNodes(t, "127.0.0.1", (at) => ({
@@ -71,9 +71,9 @@ describe("a cluster whose nodes have two listeners each", () => {
   });
 });
 
-describe("a cluster whose controllers have other addresses", () => {
+describe("a cluster whose controllers don't use 127.0.0.1", () => {
   for (const host of ["[::1]", "LOCALHOST"]) {
-    it(`is one at ${host}`, async (t) => {
+    it(`forms at ${host}`, async (t) => {
       if (host.includes(":") && !hasIpv6) return t.diagnostic("NOT RUN: IPv6 is off here");
       const nodes = await twoNodes(t, host, () => ({ listeners: "PLAINTEXT://127.0.0.1:0" }));
       for (const node of nodes) {

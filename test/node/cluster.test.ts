@@ -1,5 +1,5 @@
-// Three nodes as processes of their own, over real sockets and streams: one cluster, whichever of them a
-// client comes to, and one that goes on when the one that leads is killed or stops.
+// Three node processes over real sockets. Clients see the same cluster on every node, and it
+// survives when the leader is killed or stopped.
 
 import { strict as assert } from "node:assert";
 import { describe, it } from "node:test";
@@ -29,7 +29,7 @@ const heartbeatApi = { request: HeartbeatRequest, response: HeartbeatResponse };
 const describeClusterApi = { request: DescribeClusterRequest, response: DescribeClusterResponse };
 
 describe("three nodes", () => {
-  it("are one cluster, whichever of them is asked, also when the one that leads is killed", async (t) => {
+  it("report the same cluster on every node, also after the leader is killed", async (t) => {
     const cluster = await threeNodes(t, {
       "broker.session.timeout.ms": 3000,
       "broker.heartbeat.interval.ms": 300,
@@ -38,7 +38,7 @@ describe("three nodes", () => {
 
     await clients[0]!.createTopic("spread", PARTITIONS);
     for (const client of clients) {
-      await eventually("every node tells of the topic", async () => {
+      await eventually("every node reports the topic", async () => {
         const { brokers, topics } = await client.metadata(["spread"]);
         return brokers.length === NODES && topics[0]?.partitions.length === PARTITIONS;
       });
@@ -57,12 +57,12 @@ describe("three nodes", () => {
     const victim = cluster.nodes.findIndex(({ stderr }) =>
       /"msg":"won metadata leadership"/.test(stderr),
     );
-    assert.ok(victim >= 0, "one of them says that it leads");
+    assert.ok(victim >= 0, "one node reports that it is the leader");
     cluster.nodes[victim]!.signal("SIGKILL");
     await cluster.nodes[victim]!.ended();
     const survivor = clients[(victim + 1) % NODES]!;
     const name = `without-${victim + 1}`;
-    await eventually("the others take changes", () =>
+    await eventually("the other nodes accept changes", () =>
       survivor.createTopic(name, 1).then(
         () => true,
         (error: Error) => error.message.includes("TOPIC_ALREADY_EXISTS"),
@@ -75,14 +75,14 @@ describe("three nodes", () => {
     cluster.start(victim);
     await cluster.ready(victim);
     clients[victim] = cluster.client(victim);
-    await eventually("it knows what it missed", async () => {
+    await eventually("the restarted node has caught up", async () => {
       const answer = await clients[victim]!.metadata([name, "spread"]);
       return (
         answer.topics.every(({ errorCode }) => errorCode === 0) && answer.brokers.length === NODES
       );
     });
 
-    // New ones: the node that is back listens elsewhere.
+    // Create new clients, because the restarted node has a new port.
     const others = Array.from({ length: NODES }, (_, at) => cluster.client(at));
     for (let index = 0; index < PARTITIONS; index++) {
       await eventually("nothing is lost", async () => {
@@ -95,8 +95,8 @@ describe("three nodes", () => {
     for (const node of cluster.nodes) assert.equal((await node.ended()).code, 0);
   });
 
-  it("go on when the one that leads stops in order: nobody waits for its session to end", async (t) => {
-    // Longer than any test: only what is told makes a difference.
+  it("fail over without waiting for a session timeout when the leader stops cleanly", async (t) => {
+    // Longer than the test, so only an explicit shutdown can trigger the failover.
     const cluster = await threeNodes(t, { "broker.session.timeout.ms": 600_000 });
     const clients = Array.from({ length: NODES }, (_, at) => cluster.client(at));
     await clients[0]!.createTopic("spread", PARTITIONS);
@@ -107,7 +107,7 @@ describe("three nodes", () => {
     const leading = cluster.nodes.findIndex(({ stderr }) =>
       /"msg":"won metadata leadership"/.test(stderr),
     );
-    assert.ok(leading >= 0, "one of them says that it leads");
+    assert.ok(leading >= 0, "one node reports that it is the leader");
     const stopped = leading + 1;
     cluster.nodes[leading]!.signal("SIGTERM");
     assert.equal((await cluster.nodes[leading]!.ended()).code, 0);
@@ -121,7 +121,7 @@ describe("three nodes", () => {
     for (const { leaderId, errorCode, replicaNodes, isrNodes } of topics[0]!.partitions) {
       assert.equal(leaderId === -1, replicaNodes[0] === stopped);
       assert.equal(errorCode === 0, leaderId !== -1);
-      // Who is away is not in sync: it is eligible to lead (KIP-966).
+      // A stopped replica leaves the ISR, but stays eligible to lead (KIP-966).
       assert.deepEqual(isrNodes, leaderId === -1 ? [] : replicaNodes);
     }
     const described = await survivor.ask(describeClusterApi, {
@@ -133,7 +133,7 @@ describe("three nodes", () => {
       fenced.map(({ brokerId }) => brokerId),
       [stopped],
     );
-    await eventually("the others take changes", () =>
+    await eventually("the other nodes accept changes", () =>
       survivor.createTopic("meanwhile", 4).then(
         () => true,
         (error: Error) => error.message.includes("TOPIC_ALREADY_EXISTS"),
@@ -159,12 +159,12 @@ describe("three nodes", () => {
     for (const node of cluster.nodes) assert.equal((await node.ended()).code, 0);
   });
 
-  it("tell who came to the wrong one where to go, with partitions and with groups", async (t) => {
+  it("redirect clients to the right partition leader or group coordinator", async (t) => {
     const cluster = await threeNodes(t);
     const clients = Array.from({ length: NODES }, (_, at) => cluster.client(at));
     await clients[0]!.createTopic("spread", NODES);
     for (const client of clients) {
-      await eventually("every node tells of the topic", async () => {
+      await eventually("every node reports the topic", async () => {
         const { brokers, topics } = await client.metadata(["spread"]);
         return brokers.length === NODES && topics[0]?.partitions.length === NODES;
       });

@@ -1,4 +1,4 @@
-// Consumer groups (KIP-848) on whole nodes: over the wire, across workers, and after a new start.
+// Consumer groups (KIP-848) on real nodes: over the wire, across workers, and after a restart.
 
 import { strict as assert } from "node:assert";
 import { describe, it } from "node:test";
@@ -129,7 +129,7 @@ describe("consumer groups of a node", () => {
     });
   }
 
-  it("see topics that come, and partitions that are added", async () => {
+  it("pick up new topics and added partitions", async () => {
     await using node = await Gofka.start({ logLevel: "silent", config });
     using client = new TestClient(node.bootstrapServers);
     await client.createTopic("other");
@@ -142,7 +142,7 @@ describe("consumer groups of a node", () => {
     assert.deepEqual(next.assignment!.topicPartitions[0]!.partitions, [0, 1]);
   });
 
-  it("are there after a new start", async (t) => {
+  it("survive a restart", async (t) => {
     const dataDir = scratchDirectory(t);
     let topicPartitions;
     {
@@ -162,7 +162,7 @@ describe("consumer groups of a node", () => {
     assert.equal(errorName(fenced.errorCode), "FENCED_MEMBER_EPOCH");
   });
 
-  it("follow configs of their own while they live", async () => {
+  it("apply group config changes while running", async () => {
     await using node = await Gofka.start({ logLevel: "silent", config });
     using client = new TestClient(node.bootstrapServers);
     await client.createTopic("t", 1);
@@ -181,7 +181,7 @@ describe("consumer groups of a node", () => {
     assert.equal(await intervalOf("other", "m"), 5_000);
   });
 
-  it("are refused when the node is not to speak their protocol", async () => {
+  it("are rejected if their protocol is disabled", async () => {
     const protocols = { "group.coordinator.rebalance.protocols": "classic" };
     await using node = await Gofka.start({ logLevel: "silent", config: protocols });
     using client = new TestClient(node.bootstrapServers);

@@ -1,4 +1,4 @@
-// A node counts what its clients did, whatever worker they came to.
+// A node's counters include the clients of all workers.
 
 import assert from "node:assert/strict";
 import { describe, it } from "node:test";
@@ -15,16 +15,16 @@ import { TestClient } from "../support/kafka-client.ts";
 const PRODUCE = 0;
 const FETCH = 1;
 const heartbeatApi = { request: HeartbeatRequest, response: HeartbeatResponse };
-/** Enough that hardly ever all of them come to one worker. */
+/** Enough that they almost never all land on one worker. */
 const CLIENTS = 12;
 const PARTITIONS = 4;
 
 const sumOf = (numbers: readonly number[]): number => numbers.reduce((sum, each) => sum + each, 0);
 
-/** All that is known of one API on one listener. */
+/** Returns the counts for one API on one listener. */
 function apiOf({ apis }: NodeCounts, apiKey: number, listener: string) {
   const found = apis.find((each) => each.apiKey === apiKey && each.listener === listener);
-  assert.ok(found !== undefined, `API ${apiKey} was never asked on ${listener}`);
+  assert.ok(found !== undefined, `API ${apiKey} was never called on ${listener}`);
   return found;
 }
 
@@ -67,7 +67,7 @@ for (const workers of [0, 3]) {
         assert.ok(took.percentile(0.5) > 0 && took.percentile(0.5) <= took.percentile(0.99));
       }
 
-      // The same bytes, however they are told apart.
+      // Every breakdown adds up to the same total.
       const total = (field: keyof UserCounts, of: Iterable<UserCounts>): number =>
         sumOf([...of].map((each) => each[field]));
       const frames = counts.apis.map((each) => each.requestBytes.sum);
@@ -85,7 +85,7 @@ for (const workers of [0, 3]) {
 }
 
 describe("a node", () => {
-  it("counts errors, the bytes that it rejects, and for how long fetches wait", async () => {
+  it("counts errors, rejected bytes, and fetch wait time", async () => {
     await using node = await Gofka.start();
     using client = new TestClient(node.bootstrapServers);
     await client.createTopic("small", 1, { "max.message.bytes": "100" });

@@ -1,4 +1,4 @@
-// Hundreds of clients that wait for a node and come at the moment when it listens.
+// Hundreds of clients that connect the moment a node starts listening.
 
 import { strict as assert } from "node:assert";
 import { connect } from "node:net";
@@ -9,12 +9,12 @@ import { runGofka } from "../support/node-process.ts";
 import { scratchDirectory } from "../support/scratch.ts";
 
 const CLIENTS = 300;
-/** ApiVersions, version 0, without a client's name. */
+/** ApiVersions version 0, without a client id. */
 const question = Buffer.from([0, 0, 0, 10, 0, 18, 0, 0, 0, 0, 0, 1, 0xff, 0xff]);
 
 type End = "answered" | "refused" | "dropped";
 
-/** One try of one client. */
+/** Makes one connection attempt. */
 function ask(port: number): Promise<End> {
   return new Promise((resolve) => {
     let end: End = "refused";
@@ -31,9 +31,9 @@ function ask(port: number): Promise<End> {
   });
 }
 
-describe("a crowd that waits for a node", () => {
+describe("hundreds of clients waiting for a node", () => {
   for (const workers of [0, 2]) {
-    it(`is served from the first connection on, by ${workers} worker threads`, async (t) => {
+    it(`are served from the first connection, with ${workers} worker threads`, async (t) => {
       const [port] = (await freePorts(1)) as [number];
       const directory = join(scratchDirectory(t), "data");
       const node = runGofka(t, [

@@ -1,4 +1,5 @@
-// A node that nobody can reach for a while, and then can: three machines, each a network namespace.
+// A node that is temporarily unreachable. Each of the three nodes runs in its own network
+// namespace.
 
 import { strict as assert } from "node:assert";
 import { join } from "node:path";
@@ -12,7 +13,7 @@ import { scratchDirectory } from "../support/scratch.ts";
 const main = join(import.meta.dirname, "../../src/main.ts");
 const NODES = [0, 1, 2];
 const CUT_OFF = 2;
-/** The system's own tries come 15 s after the first, which is made when the stream is given up. */
+/** The kernel retries 15 s after the first attempt, which starts when the stream times out. */
 const CUT_MS = 20_000;
 const FOUND_WITHIN_MS = 2_000;
 
@@ -24,9 +25,9 @@ function streamsTo(node: Program, nodeId: number): number {
 }
 
 describe("a node that was cut off", () => {
-  it("is found by the others within 2 s, and finds them", async (t) => {
+  it("reconnects in both directions within 2 s", async (t) => {
     const networks = CutNetworks.make(t, NODES.length);
-    if (networks === undefined) return t.diagnostic("NOT RUN: it needs root and the command ip");
+    if (networks === undefined) return t.diagnostic("NOT RUN: needs root and the ip command");
     const scratch = scratchDirectory(t);
     const voters = NODES.map((at) => `${at + 1}@${networks.addressOf(at)}:9093`).join();
     const nodes = NODES.map((at) => {

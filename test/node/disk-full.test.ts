@@ -1,4 +1,4 @@
-// A node whose disk is full: a small file system in memory, filled through the front door.
+// A node with a full disk: a small in-memory file system, filled by producing records.
 
 import { strict as assert } from "node:assert";
 import { spawnSync } from "node:child_process";
@@ -20,7 +20,7 @@ import { scratchDirectory } from "../support/scratch.ts";
 const DISK_BYTES = 16 * 1024 * 1024;
 const RECORD_BYTES = 100_000;
 
-/** A file system of its own, or nothing where that is not permitted. */
+/** Mounts a small file system. Returns undefined if that isn't permitted. */
 function smallDisk(t: TestContext): string | undefined {
   const mount = join(scratchDirectory(t), "mount");
   mkdirSync(mount);
@@ -31,19 +31,19 @@ function smallDisk(t: TestContext): string | undefined {
   return undefined;
 }
 
-/** Runs it and takes the file system away whatever comes of it. */
+/** Runs the test and always unmounts the file system. */
 async function onSmallDisk(t: TestContext, run: (mount: string) => Promise<void>): Promise<void> {
   const mount = smallDisk(t);
   if (mount === undefined) return;
   try {
     await run(mount);
   } finally {
-    // What still runs on it may finish, and can do no harm.
+    // A lazy unmount lets processes that still use it finish.
     spawnSync("umount", ["--lazy", mount]);
   }
 }
 
-/** Leaves not one page, whatever the records left. */
+/** Fills every page that the records left free. */
 function fillUp(mount: string): void {
   const page = Buffer.alloc(statfsSync(mount).bsize);
   const filler = openSync(join(mount, "filler"), "w");
@@ -61,14 +61,14 @@ function recordOf(n: number): Uint8Array {
   return buildBatch([{ value, timestampMs: Date.now() }]);
 }
 
-/** Fills the topic until a record is refused; which were taken, and the name of the error. */
+/** Produces until a record is rejected. Returns the acknowledged records and the error name. */
 async function fill(client: TestClient, topic: string, from = 0) {
   const acked: number[] = [];
   for (let n = from; ; n++) {
     const error = await client.produceRaw(topic, 0, recordOf(n));
     if (error !== "NONE") return { acked, error };
     acked.push(n);
-    assert.ok(n - from < (2 * DISK_BYTES) / RECORD_BYTES, "the disk does not get full");
+    assert.ok(n - from < (2 * DISK_BYTES) / RECORD_BYTES, "the disk never filled up");
   }
 }
 
@@ -86,7 +86,7 @@ const segments = {
 const start = (mount: string): string[] => ["start", "--port", "0", "--data-dir", `${mount}/data`];
 
 describe("a node with a full disk", () => {
-  it("refuses writes alone, and takes them again after DeleteRecords", async (t) => {
+  it("rejects only writes, and accepts them again after DeleteRecords", async (t) => {
     await onSmallDisk(t, async (mount) => {
       const node = runGofka(t, [...start(mount), "--workers", "2"]);
       using client = new TestClient(await node.ready());
@@ -120,7 +120,7 @@ describe("a node with a full disk", () => {
     });
   });
 
-  it("makes topics, starts and deletes, though others have taken the last byte", async (t) => {
+  it("starts, and creates and deletes topics, even if other files took the last byte", async (t) => {
     await onSmallDisk(t, async (mount) => {
       const node = runGofka(t, start(mount));
       using client = new TestClient(await node.ready());
@@ -147,7 +147,7 @@ describe("a node with a full disk", () => {
     });
   });
 
-  it("takes writes again when a topic is deleted, though others have taken the last byte", async (t) => {
+  it("accepts writes after a topic is deleted, even if other files took the last byte", async (t) => {
     await onSmallDisk(t, async (mount) => {
       const node = runGofka(t, start(mount));
       using client = new TestClient(await node.ready());
@@ -170,7 +170,7 @@ describe("a node with a full disk", () => {
     });
   });
 
-  it("takes writes again when retention has made room", async (t) => {
+  it("accepts writes again after retention frees space", async (t) => {
     await onSmallDisk(t, async (mount) => {
       const often = ["--set", "log.retention.check.interval.ms=200"];
       const node = runGofka(t, [...start(mount), ...often]);
@@ -188,7 +188,7 @@ describe("a node with a full disk", () => {
     });
   });
 
-  it("goes on when others make room, and loses nothing when it is killed meanwhile", async (t) => {
+  it("recovers when space is freed, and loses nothing if it's killed while full", async (t) => {
     await onSmallDisk(t, async (mount) => {
       const ballast = join(mount, "ballast");
       writeFileSync(ballast, Buffer.alloc(DISK_BYTES / 2));
@@ -197,13 +197,14 @@ describe("a node with a full disk", () => {
       using client = new TestClient(address);
       await client.createTopic("full", 1, segments);
       const first = await fill(client, "full");
-      // The metadata log has no room either: a topic is refused, or comes with the room.
+      // The metadata log is full too. The topic is either rejected or created once there is space.
       const created = client.createTopic("late").catch(() => undefined);
       node.signal("SIGKILL");
       await node.ended();
       await created;
 
-      // Nor is there room to start with: what it says of that is for its log or for one clear line.
+      // There is no space to start either. The node must report that in its log or in one clear
+      // line.
       const second = runGofka(t, start(mount));
       await second.heard(/no room|ENOSPC|no space|ready at/i);
       rmSync(ballast);
@@ -215,7 +216,7 @@ describe("a node with a full disk", () => {
       assert.equal(more.error, "KAFKA_STORAGE_ERROR");
       assert.deepEqual(await numbers(later, "full"), [...first.acked, ...more.acked]);
 
-      // It stops in good time on a full disk too, and starts where not one page is left.
+      // It also stops promptly on a full disk, and starts without a single free page.
       third.signal("SIGTERM");
       assert.equal((await third.ended(30_000)).code, 0);
       fillUp(mount);

@@ -1,5 +1,5 @@
-// Options and settings that a program has misspelt or given in another type: a `StartRefused` that names
-// them, with a code for programs.
+// Misspelled or mistyped options and settings throw a `StartRefused` that names them and has a
+// code.
 
 import { strict as assert } from "node:assert";
 import { existsSync, writeFileSync } from "node:fs";
@@ -65,7 +65,7 @@ describe("options of Gofka.start", () => {
     [null, "Gofka.start expects an options object, got null"],
   ];
   for (const [options, expected] of wrong) {
-    it(`refuses ${JSON.stringify(options)}`, async () => {
+    it(`rejects ${JSON.stringify(options)}`, async () => {
       const { code, message } = await refusal(Gofka.start(options as GofkaOptions));
       assert.equal(code, "INVALID_OPTION");
       if (typeof expected === "string") assert.equal(message, expected);
@@ -73,19 +73,19 @@ describe("options of Gofka.start", () => {
     });
   }
 
-  it("count as left out when they are undefined", async () => {
+  it("are ignored if they are undefined", async () => {
     const options = { logLevel: "silent", port: undefined, config: { "node.id": undefined } };
     await using node = await Gofka.start(options as unknown as GofkaOptions);
     assert.ok(node.port > 0);
   });
 
-  it("may be a port from the environment, which is text", async () => {
+  it("accept a port as a string, such as from an environment variable", async () => {
     const options = { logLevel: "silent", port: "0" } as unknown as GofkaOptions;
     await using node = await Gofka.start(options);
     assert.ok(node.port > 0);
   });
 
-  it("are warned of where they have no effect", async (t) => {
+  it("cause a warning if they have no effect", async (t) => {
     const library = join(import.meta.dirname, "../../src/library/index.ts");
     const config = '{ "log.retention.ms": 5000, "log.retention.hours": 1 }';
     const program = `import { Gofka } from ${JSON.stringify(library)};
@@ -119,7 +119,7 @@ describe("options of Gofka.startCluster", () => {
     ],
   ];
   for (const [options, code, expected] of wrong) {
-    it(`refuses ${JSON.stringify(options)}`, async () => {
+    it(`rejects ${JSON.stringify(options)}`, async () => {
       const found = await refusal(Gofka.startCluster(options as ClusterOptions));
       assert.equal(found.code, code);
       if (typeof expected === "string") assert.equal(found.message, expected);
@@ -131,7 +131,7 @@ describe("options of Gofka.startCluster", () => {
 describe("the code of a refused start", () => {
   const quiet = { logLevel: "silent" } as const;
 
-  it("tells a port in use, a directory in use and a wrong setting apart", async (t) => {
+  it("distinguishes a port in use, a directory in use and an invalid setting", async (t) => {
     const dataDir = scratchDirectory(t);
     await using node = await Gofka.start({ ...quiet, dataDir });
     const codeOf = async (options: GofkaOptions) =>
@@ -143,7 +143,7 @@ describe("the code of a refused start", () => {
     assert.equal(await codeOf({ config: { "log.retention.ms": 0 } }), "INVALID_SETTING");
   });
 
-  it("tells of a directory that is not this node's", async (t) => {
+  it("is DIRECTORY_UNUSABLE for a directory with unrelated files", async (t) => {
     const dataDir = scratchDirectory(t);
     writeFileSync(join(dataDir, "photo.jpg"), "");
     const { code } = await refusal(Gofka.start({ ...quiet, dataDir }));

@@ -1,5 +1,5 @@
-// A program that starts a node, uses it and stops it, and has nothing else to do: run as a process of
-// its own by embedding.test.ts, which waits for its end.
+// Starts a node, uses it and stops it. embedding.test.ts runs this program and waits for it to
+// exit.
 
 import { Gofka } from "../../src/library/index.ts";
 import { TestClient } from "../support/kafka-client.ts";

@@ -1,4 +1,4 @@
-// A node inside another program, through the door that such programs use.
+// A node embedded in another program through the public API.
 
 import { strict as assert } from "node:assert";
 import { cpSync, existsSync, readdirSync } from "node:fs";
@@ -13,7 +13,7 @@ import { scratchDirectory } from "../support/scratch.ts";
 
 const quiet = { logLevel: "silent" } as const;
 
-/** Listens on the port for itself alone; rejects when it is taken. */
+/** Binds the port exclusively. Rejects if it's in use. */
 function bind(port: number): Promise<Server> {
   return new Promise((resolve, reject) => {
     const server = createServer();
@@ -40,7 +40,7 @@ const CLEAN_MARK = ".kafka_cleanshutdown";
 const MANY = Array.from({ length: 50 }, (_, index) => `value ${index}`);
 
 describe("an embedded node in memory", () => {
-  it("takes a free port, serves clients, and frees the port at the block's end", async () => {
+  it("picks a free port, serves clients, and frees the port when disposed", async () => {
     let port: number;
     {
       await using node = await Gofka.start(quiet);
@@ -72,7 +72,7 @@ describe("an embedded node in memory", () => {
     });
   }
 
-  it("knows nothing of another one beside it", async () => {
+  it("is isolated from another node in the same process", async () => {
     await using one = await Gofka.start(quiet);
     await using other = await Gofka.start(quiet);
     assert.notEqual(one.port, other.port);
@@ -89,7 +89,7 @@ describe("an embedded node in memory", () => {
     assert.deepEqual(await toOther.values("other"), ["b"]);
   });
 
-  it("takes Kafka's own keys", async () => {
+  it("accepts Kafka's config keys", async () => {
     const config = {
       "num.partitions": 5,
       "auto.create.topics.enable": true,
@@ -107,7 +107,7 @@ describe("an embedded node in memory", () => {
     );
   });
 
-  it("listens where its configuration says, and tells clients what it says", async () => {
+  it("uses the configured listeners and advertised listeners", async () => {
     const first = await Gofka.start(quiet);
     const { port } = first;
     await first.stop();
@@ -125,7 +125,7 @@ describe("an embedded node in memory", () => {
     );
   });
 
-  it("listens on the port that is asked for", async () => {
+  it("listens on the requested port", async () => {
     const first = await Gofka.start(quiet);
     const { port } = first;
     await first.stop();
@@ -133,7 +133,7 @@ describe("an embedded node in memory", () => {
     assert.equal(node.port, port);
   });
 
-  it("may be stopped twice, and from several places at once", async () => {
+  it("can be stopped repeatedly and concurrently", async () => {
     const node = await Gofka.start(quiet);
     await Promise.all([node.stop(), node.stop()]);
     await node.stop();
@@ -141,7 +141,7 @@ describe("an embedded node in memory", () => {
     assert.equal(await isFree(node.port), true);
   });
 
-  it("stops though a client is connected, and the client hears of it", async () => {
+  it("stops while a client is connected, and disconnects it", async () => {
     const node = await Gofka.start(quiet);
     using client = new TestClient(node.bootstrapServers);
     await client.createTopic("t");
@@ -152,7 +152,7 @@ describe("an embedded node in memory", () => {
 });
 
 describe("an embedded node with a data directory", () => {
-  it("keeps its data over a clean stop, and then recovers nothing", async (t) => {
+  it("keeps its data across a clean stop, without running recovery", async (t) => {
     const dataDir = join(scratchDirectory(t), "a/b");
     const first = await Gofka.start({ ...quiet, dataDir });
     using firstClient = new TestClient(first.bootstrapServers);
@@ -171,11 +171,11 @@ describe("an embedded node with a data directory", () => {
     const after = await client.metadata();
     assert.equal(after.clusterId, before.clusterId);
     assert.deepEqual(after.topics, before.topics);
-    // The first offset free is the next one taken.
+    // Offsets continue where they left off.
     assert.deepEqual(await client.produce("kept", 1, ["next"]), [MANY.length]);
   });
 
-  it("recovers what a node that was never stopped has left", async (t) => {
+  it("recovers the data of a node that didn't stop cleanly", async (t) => {
     const scratch = scratchDirectory(t);
     const dataDir = join(scratch, "running");
     const copy = join(scratch, "copy");
@@ -198,7 +198,7 @@ describe("an embedded node with a data directory", () => {
     assert.deepEqual(await client.values("kept", 0), [...MANY, "after the copy"]);
   });
 
-  it("takes the directory from its configuration as well", async (t) => {
+  it("also accepts the directory as log.dirs", async (t) => {
     const directory = scratchDirectory(t);
     await using _ = await Gofka.start({ ...quiet, config: { "log.dirs": directory } });
     assert.ok(existsSync(join(directory, "meta.properties")));
@@ -216,14 +216,14 @@ describe("an embedded node with a data directory", () => {
         using client = new TestClient(node.bootstrapServers);
         if (life === 0) await client.createTopic("t", 8);
         for (let index = 0; index < 8; index++) await client.produce("t", index, ["x"]);
-        // What the first run makes Node.js open for good is counted in.
+        // The baseline includes descriptors that Node.js opens once and keeps.
         if (life === 1) before = openDescriptors();
         if (life === 3) assert.ok(openDescriptors() <= before, `${openDescriptors()} > ${before}`);
       }
     },
   );
 
-  it("keeps topics, configs and deletions through several lives", async (t) => {
+  it("keeps topics, configs and deletions across several restarts", async (t) => {
     const dataDir = scratchDirectory(t);
     for (let life = 0; life < 3; life++) {
       await using node = await Gofka.start({ ...quiet, dataDir, workers: life % 2 });
@@ -240,18 +240,18 @@ describe("an embedded node with a data directory", () => {
   });
 });
 
-/** As a crash would leave it: everything but the sockets, which no copy can hold. */
+/** Copies a directory as a crash would leave it. Sockets can't be copied. */
 function copyDirectory(from: string, to: string): void {
   cpSync(from, to, { recursive: true, filter: (path) => !path.endsWith(".socket") });
 }
 
 describe("a program that embeds a node", () => {
   for (const workers of [0, 2]) {
-    it(`ends by itself when the node has stopped (${workers} workers)`, async (t) => {
+    it(`exits on its own after the node stops (${workers} workers)`, async (t) => {
       const program = join(import.meta.dirname, "embedding-program.ts");
       const child = runProgram(t, [program, String(workers), scratchDirectory(t)]);
       await child.heard(/^stopped$/m);
-      // A handle left open would keep it: it must end by itself, and the deadline is the proof.
+      // A leaked handle would keep the process alive past the deadline.
       const { code } = await child.ended(60_000);
       assert.equal(code, 0, child.stderr);
     });

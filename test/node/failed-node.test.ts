@@ -1,4 +1,5 @@
-// What a new worker cannot mend ends the node: with one fatal line, at once, and with nothing acked lost.
+// If restarting a worker can't help, the node exits immediately with one fatal log line, and loses
+// no acknowledged data.
 
 import { strict as assert } from "node:assert";
 import { existsSync } from "node:fs";
@@ -16,8 +17,8 @@ import {
   TOPIC,
 } from "./faulty-stage.ts";
 
-describe("a node that no restart of a worker can mend", () => {
-  it("ends on a second death within a minute, and loses nothing acked", async (t) => {
+describe("a node with an unrecoverable failure", () => {
+  it("exits on a second worker crash within a minute, and keeps all acknowledged records", async (t) => {
     const scratch = scratchDirectory(t);
     const { node, client, faults, partitionsOf, dataDir } = await startStage(t, scratch);
     const [victim = -1] = partitionsOf[1]!;
@@ -49,7 +50,7 @@ describe("a node that no restart of a worker can mend", () => {
     ["silent end", /^worker 1 crashed: /],
   ] as const;
   for (const [kind, reason] of ends) {
-    it(`ends at once on the first ${kind}`, async (t) => {
+    it(`exits immediately on the first ${kind}`, async (t) => {
       const { node, client, faults, partitionsOf } = await startStage(t);
       const [victim = -1] = partitionsOf[1]!;
       faults.arm({ pathHas: `${TOPIC}-${victim}/`, kind });

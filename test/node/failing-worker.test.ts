@@ -1,5 +1,5 @@
-// An exception that leaves an actor ends its worker: it is replaced and recovers from disk while the
-// other one serves on, and clients hear of nothing that they could not try again.
+// An uncaught exception in an actor kills its worker. The replacement recovers from disk while the
+// other worker keeps serving, and clients see only retriable errors.
 
 import { strict as assert } from "node:assert";
 import { describe, it } from "node:test";
@@ -19,11 +19,11 @@ import {
   TOPIC,
 } from "./faulty-stage.ts";
 
-/** That all of them land on one of two workers has a chance of 1 in 2^31. */
+/** The chance that all of them land on the same one of two workers is 1 in 2^31. */
 const CONNECTIONS = 32;
 
-describe("a worker that an exception has ended", () => {
-  it("is replaced, recovers its partitions, and the other worker serves on", async (t) => {
+describe("a worker that crashes with an exception", () => {
+  it("is replaced and recovers its partitions while the other worker keeps serving", async (t) => {
     const { node, address, client, faults, partitionsOf } = await startStage(t);
     const [victim = -1] = partitionsOf[1]!;
     const connections = await Promise.all(
@@ -33,7 +33,7 @@ describe("a worker that an exception has ended", () => {
     await Promise.all(connections.map(isHealthy));
 
     faults.arm({ pathHas: `${TOPIC}-${victim}/`, kind: "exception" });
-    // The producer is not told: it retries whatever comes, and must be heard once and once only.
+    // The producer retries through the crash. Its record must be written exactly once.
     using producer = new TestClient(address);
     assert.deepEqual(await producer.produce(TOPIC, victim, ["through it"]), [20]);
     assert.ok(faults.hasStruck);
@@ -43,14 +43,14 @@ describe("a worker that an exception has ended", () => {
       connections.some(({ closed }) => closed),
     );
     const open = connections.filter(({ closed }) => !closed);
-    assert.ok(open.length > 0, "connections of the other worker stay");
+    assert.ok(open.length > 0, "connections of the other worker stay open");
     await Promise.all(open.map(isHealthy));
     for (let index = 0; index < PARTITIONS; index++) {
       const expected = before(index);
       if (index === victim) expected.push("through it");
       assert.deepEqual(await client.values(TOPIC, index), expected);
     }
-    // New connections find both workers, and each knows all there is to know.
+    // New connections reach both workers, and both return the same metadata.
     const answers = await Promise.all(
       Array.from({ length: CONNECTIONS }, () => metadataOnNewConnection(address)),
     );
@@ -61,13 +61,13 @@ describe("a worker that an exception has ended", () => {
     assert.deepEqual(fatalLines(node), []);
   });
 
-  it("answers with retriable errors alone until it is back", async (t) => {
+  it("causes only retriable errors until it's replaced", async (t) => {
     const { address, client, faults, partitionsOf, node } = await startStage(t);
     const [victim = -1] = partitionsOf[1]!;
     const codes = new Set<string>();
     const clients = Array.from({ length: 8 }, () => new TestClient(address));
     t.after(() => clients.forEach((each) => each.close()));
-    // Known to each before the fault, so that nothing but the fetch itself is asked.
+    // Load the metadata before the fault, so that each client only sends fetches afterward.
     for (const each of clients) await each.content(TOPIC, victim);
     faults.arm({ pathHas: `${TOPIC}-${victim}/`, kind: "exception" });
     const producing = client.produce(TOPIC, victim, ["x"]);
@@ -92,10 +92,10 @@ describe("a worker that an exception has ended", () => {
     t.diagnostic(`errors meanwhile: ${[...codes].join(", ") || "none was seen"}`);
   });
 
-  it("may be the one that keeps the metadata", async (t) => {
+  it("is also replaced if it holds the metadata", async (t) => {
     const { node, client, faults, address } = await startStage(t);
     faults.arm({ pathHas: "gofka-metadata-0/", kind: "exception" });
-    // Whether this one came through, nobody can say: the answer died with the worker.
+    // The outcome is unknown, because the response was lost with the worker.
     await client.createTopic("lost", 2).catch(() => {});
     assert.ok(faults.hasStruck);
     using after = new TestClient(address);

@@ -1,4 +1,4 @@
-// Programs whose tests put fake timers in place of the real ones start and stop a node meanwhile.
+// Starting and stopping a node while a test framework has installed fake timers.
 
 import { strict as assert } from "node:assert";
 import { describe, it } from "node:test";
@@ -8,7 +8,7 @@ import { monotonicMs } from "../../protocol/src/base/timers.ts";
 import { TestClient } from "../support/kafka-client.ts";
 import { scratchDirectory } from "../support/scratch.ts";
 
-/** What test frameworks replace by default, and the clocks, which stand still then. */
+/** Fakes the timers that test frameworks replace by default, and freezes the clocks. */
 function fakeAll(t: TestContext): void {
   t.mock.timers.enable({ apis: ["setTimeout", "setInterval", "setImmediate", "Date"] });
   t.mock.method(performance, "now", () => 0);
@@ -17,10 +17,10 @@ function fakeAll(t: TestContext): void {
 }
 
 describe("a node in a test with fake timers", () => {
-  for (const where of ["in memory", "with a data directory", "on a thread of its own"]) {
+  for (const where of ["in memory", "with a data directory", "on a worker thread"]) {
     it(`starts, serves and stops: ${where}`, async (t) => {
       const dataDir = where === "in memory" ? {} : { dataDir: scratchDirectory(t) };
-      const workers = where === "on a thread of its own" ? 1 : 0;
+      const workers = where === "on a worker thread" ? 1 : 0;
       fakeAll(t);
       const node = await Gofka.start({ logLevel: "silent", workers, ...dataDir });
       const client = new TestClient(node.bootstrapServers);
@@ -34,13 +34,13 @@ describe("a node in a test with fake timers", () => {
     });
   }
 
-  it("stops where they were faked after its start", async (t) => {
+  it("stops if the timers were faked after it started", async (t) => {
     const node = await Gofka.start({ logLevel: "silent" });
     fakeAll(t);
     await node.stop();
   });
 
-  it("says so where a fake process.nextTick leaves Node.js without sockets", async (t) => {
+  it("reports a fake process.nextTick, which breaks Node's sockets", async (t) => {
     const running = await Gofka.start({ logLevel: "silent" });
     const faked = t.mock.method(process, "nextTick", () => {});
     const answers = await Promise.allSettled([Gofka.start({ logLevel: "silent" }), running.stop()]);

@@ -1,5 +1,5 @@
-// A node of two workers, as a process of its own, with a topic over both and records in every partition,
-// in which a test can make an actor throw.
+// A node process with two workers and a topic that spans both, with records in every partition.
+// Tests can make one of its actors throw.
 
 import { join } from "node:path";
 import type { TestContext } from "node:test";

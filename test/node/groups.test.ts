@@ -1,5 +1,4 @@
-// What a node tells the program around it of its groups: who is in them, how far behind they are, and
-// why they have rebalanced.
+// The group report of an embedded node: members, lag and rebalance causes.
 
 import { strict as assert } from "node:assert";
 import { describe, it } from "node:test";
@@ -12,7 +11,7 @@ const config = { "group.initial.rebalance.delay.ms": 0 };
 
 for (const workers of [0, 2]) {
   describe(`groups of a node with ${workers === 0 ? "all on one thread" : `${workers} workers`}`, () => {
-    it("tells members, lag and causes", async () => {
+    it("reports members, lag and rebalance causes", async () => {
       await using node = await Gofka.start({ workers, config, logLevel: "silent" });
       const kafka = new Kafka({ brokers: [node.bootstrapServers], logLevel: logLevel.NOTHING });
       const [admin, producer] = [kafka.admin(), kafka.producer()];
@@ -73,7 +72,7 @@ for (const workers of [0, 2]) {
   });
 }
 
-describe("a group that is new", () => {
+describe("a new group", () => {
   const DELAY = "group.initial.rebalance.delay.ms";
 
   async function delayOf(options: Parameters<typeof Gofka.start>[0]): Promise<string | undefined> {
@@ -93,7 +92,7 @@ describe("a group that is new", () => {
     return resources[0]?.configEntries[0]?.configValue;
   }
 
-  it("waits for more members, but not in memory, where nobody has said so", async (t) => {
+  it("waits for more members, except on an in-memory node with default settings", async (t) => {
     assert.equal(await delayOf({}), "0");
     assert.equal(await delayOf({ config: { [DELAY]: 500 } }), "500");
     assert.equal(await delayOf({ dataDir: scratchDirectory(t) }), "3000");

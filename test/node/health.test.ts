@@ -1,11 +1,11 @@
-// Trouble that leaves every partition its leader, as each health check reports it on three nodes.
+// How each health check reports problems that don't leave a partition leaderless, on three nodes.
 
 import { strict as assert } from "node:assert";
 import { describe, it } from "node:test";
 import { until } from "../support/kafka-client.ts";
 import { ANY_NODE, Machines } from "../support/recipes.ts";
 
-/** Standard output and error of a command, which must end with that code. */
+/** Runs a command, checks its exit code, and returns its standard output and error. */
 function gofka(machines: Machines, line: string, code = 0): string {
   const { status, stdout, stderr } = machines.attempt(1, `gofka ${line} ${ANY_NODE}`);
   assert.equal(status, code, `${line}\n${stdout}${stderr}`);
@@ -20,8 +20,8 @@ async function untilMetric(machines: Machines, nodeId: number, name: string, val
 }
 
 describe("a voter", () => {
-  it("with a new disk is named by every check until it votes", async (t) => {
-    // The leader waits for two election timeouts before it takes the old disk for lost.
+  it("with a new disk is reported by every check until it votes", async (t) => {
+    // The leader waits two election timeouts before it considers the old disk lost.
     const machines = await Machines.make(t, "controller.quorum.election.timeout.ms=20000");
     machines.start();
     const { leader } = JSON.parse(gofka(machines, "cluster quorum --format json"));
@@ -42,7 +42,7 @@ describe("a voter", () => {
     assert.equal((await machines.readiness(replaced)).status, "ready");
   });
 
-  it("is removed and added by hand, or joins by itself beside controller.quorum.voters", async (t) => {
+  it("can be removed and added manually, or joins automatically despite controller.quorum.voters", async (t) => {
     const machines = (await Machines.make(t)).start();
     const voters = (): number =>
       gofka(machines, "cluster quorum").match(/ (voter|leader) /g)!.length;
@@ -77,7 +77,7 @@ describe("a voter", () => {
 });
 
 describe("a disk that isn't mounted", () => {
-  it("is not well, not ready and counted, until it is back", async (t) => {
+  it("fails the health and readiness checks, and shows in metrics, until it's back", async (t) => {
     const machines = await Machines.make(t, "log.dirs=/var/lib/gofka,/disk2/gofka");
     machines.start();
     gofka(machines, "topics create single --assignment 2,2,2,2 --config min.insync.replicas=1");
@@ -101,7 +101,7 @@ describe("a disk that isn't mounted", () => {
 });
 
 describe("a topic with too few replicas", () => {
-  it("is named until it has them or does without, and leaves nodes ready", async (t) => {
+  it("is reported until it gains replicas or needs fewer, and leaves nodes ready", async (t) => {
     const machines = (await Machines.make(t)).start();
     gofka(machines, "topics create two --replicas 2");
     gofka(machines, "topics create one --replicas 1");

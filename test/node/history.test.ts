@@ -1,4 +1,4 @@
-// What a node remembers, asked over Kafka's protocol and over HTTP.
+// A node's history, queried over Kafka's protocol and over HTTP.
 
 import assert from "node:assert/strict";
 import { it } from "node:test";
@@ -6,7 +6,7 @@ import { Kafka, logLevel } from "kafkajs";
 import { Gofka } from "../../src/library/index.ts";
 import type { HistoryEvent } from "../../protocol/src/kafka/history-event.ts";
 
-it("tells who made, changed and deleted a topic, and refuses questions that it does not understand", async () => {
+it("reports who created, changed and deleted a topic, and rejects invalid queries", async () => {
   await using node = await Gofka.start({ config: { "gofka.http.port": "0" }, logLevel: "silent" });
   const kafka = new Kafka({
     clientId: 'ops "\n\\',

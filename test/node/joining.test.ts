@@ -1,5 +1,5 @@
-// Nodes that come to a cluster that is there already: a broker that does not vote, and a controller that
-// finds the others by their addresses, catches up, and votes from then on (KIP-853).
+// Nodes that join an existing cluster: a broker that doesn't vote, and a controller that finds the
+// others by address, catches up, and becomes a voter (KIP-853).
 
 import { strict as assert } from "node:assert";
 import { join } from "node:path";
@@ -33,14 +33,14 @@ function controllersOf({ controllerServers }: GofkaCluster): string[] {
 }
 
 async function shows(cluster: GofkaCluster, holds: (view: QuorumView) => boolean): Promise<void> {
-  await until("the quorum is so", async () => {
+  await until("the quorum has the expected members", async () => {
     const view = await cluster.describe();
     return view !== undefined && holds(view);
   });
 }
 
-describe("a node that comes to a cluster", () => {
-  it("as a broker alone is served and serves, and has no vote", async (t) => {
+describe("a node that joins a cluster", () => {
+  it("serves clients without voting if it's only a broker", async (t) => {
     const cluster = await twoNodes(t);
     const voters = controllersOf(cluster).map((address, at) => `${at + 1}@${address}`);
     const broker = startNode(t, {
@@ -63,7 +63,7 @@ describe("a node that comes to a cluster", () => {
     assert.equal((await broker.ended()).code, 0);
   });
 
-  it("finds it by addresses, catches up and votes, and is needed then", async (t) => {
+  it("finds it by address, catches up, and then counts toward the quorum", async (t) => {
     const cluster = await twoNodes(t);
     using client = new TestClient(cluster.bootstrapServers.split(",")[0]!);
     await client.createTopic("before", 1);
@@ -89,7 +89,7 @@ describe("a node that comes to a cluster", () => {
     const [first] = cluster.nodes;
     await first!.kill();
     using survivor = new TestClient(address);
-    await until("two of three take changes", () =>
+    await until("two of three nodes accept changes", () =>
       survivor.createTopic("after", 1).then(
         () => true,
         (error: Error) => error.message.includes("TOPIC_ALREADY_EXISTS"),
@@ -102,7 +102,7 @@ describe("a node that comes to a cluster", () => {
     );
   });
 
-  it("finds it by the address of any of its controllers, the leader's or another's", async (t) => {
+  it("finds it through any controller, not only the leader", async (t) => {
     const cluster = await twoNodes(t);
     const { clusterId, leaderId } = (await cluster.describe())!;
     const follower = controllersOf(cluster)[leaderId === 1 ? 1 : 0]!;
@@ -120,8 +120,8 @@ describe("a node that comes to a cluster", () => {
   });
 });
 
-describe("a node that has begun alone", () => {
-  it("grows to three voters, and is not needed then", async (t) => {
+describe("a node that started alone", () => {
+  it("grows to three voters, which then survive its loss", async (t) => {
     const first = await startedAlone(t);
     const [, address = ""] = /ready at (\S+)/.exec(first.node.stdout)!;
     using client = new TestClient(address);
@@ -135,13 +135,13 @@ describe("a node that has begun alone", () => {
     };
     const others = [2, 3].map((nodeId) => startNode(t, { "node.id": nodeId, ...joining }));
     const addresses = await Promise.all(others.map((node) => node.ready()));
-    // In the order in which they have come.
+    // Voters are listed in the order in which they joined.
     const voters = /"voters":\["1:[^"]{22}"(?:,"[23]:[^"]{22}"){2}\]/;
     for (const node of [first.node, ...others]) await node.heard(voters);
     first.node.signal("SIGKILL");
     await first.node.ended();
     using survivor = new TestClient(addresses[0]!);
-    await until("two of three take changes", () =>
+    await until("two of three nodes accept changes", () =>
       survivor.createTopic("after", 1).then(
         () => true,
         (error: Error) => error.message.includes("TOPIC_ALREADY_EXISTS"),
@@ -155,7 +155,7 @@ describe("a node that has begun alone", () => {
   });
 });
 
-/** A single voter whose listener for controllers others may come to. */
+/** Starts a single voter with a controller listener that other nodes can reach. */
 async function startedAlone(t: TestContext): Promise<{ node: Program; port: number }> {
   for (let attempt = 1; ; attempt++) {
     const [port = 0] = await freePorts(1);
@@ -170,7 +170,7 @@ async function startedAlone(t: TestContext): Promise<{ node: Program; port: numb
       () => true,
     );
     if (!failed) return { node, port };
-    // Somebody else has taken the port meanwhile.
+    // Another process took the port in the meantime.
     assert.ok(attempt < ATTEMPTS && node.stderr.includes("EADDRINUSE"), node.stderr);
   }
 }

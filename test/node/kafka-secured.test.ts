@@ -1,5 +1,5 @@
-// A data directory with ACLs, users and a delegation token that a real Kafka 4.3.1 wrote: whoever could come in there comes
-// in here, and may do the same.
+// A Kafka 4.3.1 data directory with ACLs, users and a delegation token. The same credentials work
+// in Gofka, with the same permissions.
 
 import { strict as assert } from "node:assert";
 import { spawnSync } from "node:child_process";
@@ -13,7 +13,7 @@ import { scratchDirectory } from "../support/scratch.ts";
 
 const fixtures = join(import.meta.dirname, "fixtures/kafka-written");
 
-it("a Kafka directory brings its ACLs, SCRAM users and delegation tokens", async (t) => {
+it("a Kafka data directory keeps its ACLs, SCRAM users and delegation tokens", async (t) => {
   const scratch = scratchDirectory(t);
   const archive = join(fixtures, "secured.tar.gz");
   const unpacked = spawnSync("tar", ["-xzf", archive, "-C", scratch], { encoding: "utf8" });

@@ -1,5 +1,5 @@
-// Data directories that a real Kafka 4.3.1 wrote (fixtures/kafka-written): a node opens them, serves
-// every record as it lies there, and goes on in them.
+// Data directories written by Kafka 4.3.1 (fixtures/kafka-written). A node opens them, serves every
+// record unchanged, and appends to them.
 
 import { strict as assert } from "node:assert";
 import { spawnSync } from "node:child_process";
@@ -67,7 +67,7 @@ function* batchesOf(bytes: Uint8Array): Generator<Uint8Array> {
   }
 }
 
-/** A partition's segments, in a row, from the batch on that holds the offset. */
+/** Concatenates a partition's segments, starting at the batch that contains the offset. */
 function filesFrom({ directory }: Fixture, partition: string, offset: number): Buffer {
   const names = readdirSync(join(directory, partition)).filter((name) => name.endsWith(".log"));
   const files = names.toSorted().map((name) => readFileSync(join(directory, partition, name)));
@@ -119,7 +119,7 @@ async function newProducerId(node: Gofka): Promise<number> {
   return Number(producerId);
 }
 
-/** Those that were set at one place alone. */
+/** Returns only the configs from one source. */
 async function configsOf(client: TestClient, type: number, name: string, source: number) {
   const { results } = await settled<DescribeConfigsResponse>((done) =>
     client.admin.describeConfigs(type, name, done),
@@ -128,11 +128,11 @@ async function configsOf(client: TestClient, type: number, name: string, source:
   return Object.fromEntries(set.map((config) => [config.name, config.value]));
 }
 
-/** What a metadata log can come to that leaves nothing to go by. */
+/** Ways in which Kafka's metadata log can become unusable. */
 const spoilings: readonly (readonly [string, (directory: string) => void])[] = [
-  ["it is gone", (directory) => rmSync(directory, { recursive: true })],
+  ["it is missing", (directory) => rmSync(directory, { recursive: true })],
   [
-    "a batch in its middle went bad, and every snapshot",
+    "a batch and all snapshots are corrupt",
     (directory) => {
       const path = join(directory, "00000000000000000000.log");
       flip(path, Math.floor(readFileSync(path).length / 2));
@@ -150,12 +150,12 @@ function flip(path: string, at: number): void {
 }
 
 for (const name of ["stopped", "killed"]) {
-  describe(`a data directory of a Kafka that was ${name}`, () => {
+  describe(`the data directory of a Kafka that was ${name}`, () => {
     for (const workers of [0, 2]) {
-      it(`opens with all its topics and every byte of them (${workers} workers)`, async (t) => {
+      it(`opens with all topics intact, byte for byte (${workers} workers)`, async (t) => {
         const fixture = unpack(t, name);
         const { expected } = fixture;
-        // Before anything may touch them.
+        // Read the files before the node can modify them.
         const files = new Map(
           expected.topics.flatMap((topic) =>
             topic.partitions.map(({ index, logStartOffset }) => {
@@ -186,7 +186,7 @@ for (const name of ["stopped", "killed"]) {
       });
     }
 
-    it("goes on where Kafka was, and stays whole over restarts", async (t) => {
+    it("continues at Kafka's end offsets, and stays intact across restarts", async (t) => {
       const fixture = unpack(t, name);
       const { partitions } = fixture.expected.topics.find((topic) => topic.name === "segments")!;
       const { logStartOffset, highWatermark, records } = partitions[1]!;
@@ -219,7 +219,7 @@ for (const name of ["stopped", "killed"]) {
       }
     });
 
-    it("has the configs that Kafka had, and no others", async (t) => {
+    it("has exactly the configs that Kafka had", async (t) => {
       const fixture = unpack(t, name);
       const { topics, brokerConfigs, allBrokersConfigs } = fixture.expected;
       for (let life = 0; life < 2; life++) {
@@ -236,7 +236,7 @@ for (const name of ["stopped", "killed"]) {
       }
     });
 
-    it("gives out producer ids that Kafka has not, from the next one on", async (t) => {
+    it("continues Kafka's producer ids without reusing one", async (t) => {
       const fixture = unpack(t, name);
       await using node = await start(fixture);
       const used = await producerIdsOf(node, fixture.expected);
@@ -244,7 +244,7 @@ for (const name of ["stopped", "killed"]) {
       assert.ok(id > Math.max(...used) && id < 100_000, `${id} after ${used.join(" ")}`);
     });
 
-    it("does not bring back a topic that Kafka deleted", async (t) => {
+    it("doesn't restore a topic that Kafka deleted", async (t) => {
       const fixture = unpack(t, name);
       const { directory, expected } = fixture;
       const [log] = readdirSync(join(directory, "gone-1")).filter((file) => file.endsWith(".log"));
@@ -252,14 +252,17 @@ for (const name of ["stopped", "killed"]) {
       assert.ok(expected.topics.every((topic) => topic.name !== "gone"));
       await using node = await start(fixture);
       using client = new TestClient(node.bootstrapServers);
-      await until("its directory is out of the way", () => !existsSync(join(directory, "gone-1")));
+      await until(
+        "its directory has been moved aside",
+        () => !existsSync(join(directory, "gone-1")),
+      );
       const aside = readdirSync(directory).find((entry) => /^gone-1\..*-stray$/.test(entry));
       assert.deepEqual(readFileSync(join(directory, aside!, log!)), bytes);
       await client.createTopic("gone", 2);
       assert.deepEqual(await client.values("gone", 1), []);
     });
 
-    it("keeps for good what Kafka's metadata does not know", async (t) => {
+    it("never deletes a partition that Kafka's metadata doesn't list", async (t) => {
       const fixture = unpack(t, name);
       const { directory } = fixture;
       cpSync(join(directory, "codec-gzip-0"), join(directory, "unheard-0"), { recursive: true });
@@ -281,7 +284,7 @@ for (const name of ["stopped", "killed"]) {
         using client = new TestClient(node.bootstrapServers);
         const metadata = await client.metadata();
         const ids = new Map(metadata.topics.map((topic) => [topic.name, topic.topicId]));
-        assert.ok(ids.has("gone"), "all that has a directory is a topic");
+        assert.ok(ids.has("gone"), "every directory belongs to a topic");
         for (const topic of fixture.expected.topics) {
           assert.equal(ids.get(topic.name), topic.topicId);
           const configs = await configsOf(client, 2, topic.name, ConfigSource.TOPIC);
@@ -291,7 +294,7 @@ for (const name of ["stopped", "killed"]) {
       });
     }
 
-    it("changes nothing in Kafka's metadata", async (t) => {
+    it("doesn't modify Kafka's metadata log", async (t) => {
       const fixture = unpack(t, name);
       const directory = join(fixture.directory, METADATA);
       const read = () =>
@@ -305,10 +308,10 @@ for (const name of ["stopped", "killed"]) {
       assert.deepEqual(read(), before);
     });
 
-    it("is rid of what Kafka was about to delete", async (t) => {
+    it("removes the directories that Kafka had marked for deletion", async (t) => {
       const fixture = unpack(t, name);
       await using _ = await start(fixture);
-      await until("what was deleted is gone", () =>
+      await until("the deleted directories are gone", () =>
         readdirSync(fixture.directory).every((entry) => !entry.endsWith("-delete")),
       );
       assert.ok(existsSync(join(fixture.directory, "__cluster_metadata-0")));

@@ -17,20 +17,20 @@ async function idleWith(t: TestContext, options: object) {
   return child;
 }
 
-describe("a program that has nothing else to do", () => {
+describe("an idle program", () => {
   for (const [name, optionsIn] of [
     ["in memory", () => ({})],
     ["on disk", (dataDir: string) => ({ dataDir })],
     ["on worker threads", (dataDir: string) => ({ dataDir, workers: 2 })],
     ["with an HTTP port", () => ({ config: { "gofka.http.port": 0 } })],
   ] as const) {
-    it(`ends although a node ${name} is running`, async (t) => {
+    it(`exits even though a node ${name} is running`, async (t) => {
       const child = await idleWith(t, optionsIn(scratchDirectory(t)));
       assert.equal((await child.ended(30_000)).code, 0, child.stderr);
     });
   }
 
-  it("ends although a cluster is running, and removes its temporary directory", async (t) => {
+  it("exits even though a cluster is running, and removes its temporary directory", async (t) => {
     const child = await idleWith(t, { nodes: 3 });
     assert.equal((await child.ended(30_000)).code, 0, child.stderr);
     assert.equal(existsSync(/^data in (.+)$/m.exec(child.stdout)![1]!), false);

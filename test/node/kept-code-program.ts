@@ -1,5 +1,5 @@
-// Loads a script twice, the second time for nothing, and says what came of it and whether there was anything
-// to keep. Then its start is over.
+// Loads a script twice (the second load is a no-op), prints its result and whether there was new
+// compiled code to cache, and then finishes its startup.
 //
 //   node kept-code-program.ts <folder> <name of the script>
 

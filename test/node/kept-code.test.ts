@@ -29,15 +29,15 @@ function place(t: TestContext) {
   return { run, kept, said: `${folder.slice(tmpdir().length + 1)}, script.cjs: hello Ada` };
 }
 
-describe("kept code", () => {
-  it("is what a script has compiled by the end of its first start", (t) => {
+describe("the code cache", () => {
+  it("stores the code that a script compiled during its first start", (t) => {
     const { run, kept, said } = place(t);
     assert.deepEqual(run(), { said, isNew: true });
     assert.equal(kept().length, 1);
-    assert.deepEqual(run(), { said, isNew: false }, "V8 took what was kept");
+    assert.deepEqual(run(), { said, isNew: false }, "V8 accepted the cached code");
   });
 
-  it("is made anew when V8 does not take it", (t) => {
+  it("is rebuilt if V8 rejects it", (t) => {
     const { run, kept, said } = place(t);
     run();
     truncateSync(kept()[0]!, 100);
@@ -45,7 +45,7 @@ describe("kept code", () => {
     assert.deepEqual(run(), { said, isNew: false });
   });
 
-  it("is not kept where Node keeps none", (t) => {
+  it("isn't written if Node's compile cache is off", (t) => {
     const { run, kept, said } = place(t);
     assert.deepEqual(run({}), { said, isNew: false });
     assert.deepEqual(kept(), []);

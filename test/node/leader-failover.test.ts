@@ -1,5 +1,5 @@
-// Leaders of a topic with three replicas are killed and paused, one after another, under load. Each node is a
-// process of its own. The same for hours: test/foreign/kill-leaders.ts.
+// Kills and pauses the leaders of a topic with three replicas, one after another, under load. Each
+// node is a separate process. test/foreign/kill-leaders.ts does the same for hours.
 
 import { strict as assert } from "node:assert";
 import { it } from "node:test";
@@ -7,10 +7,10 @@ import { withFailoverStory } from "../support/failover/stage.ts";
 import { killed, paused } from "../support/failover/story.ts";
 
 const faults = [killed, paused, killed, killed];
-/** Far above what it takes: the machine may have a great deal else to do. */
+/** Generous, because the machine may be heavily loaded. */
 const LED_AGAIN_WITHIN_MS = 30_000;
 
-it("nothing acknowledged is lost, doubled or moved while leaders fail, and groups go on", async (t) => {
+it("failing leaders don't lose, duplicate or reorder acknowledged records, or stall groups", async (t) => {
   await withFailoverStory(async (story, client, partitions) => {
     for (const [round, fault] of faults.entries()) await story.round(fault, round % partitions);
     const counts = await story.verify(client);

@@ -10,7 +10,7 @@ import { hasIpv6 } from "../support/ipv6.ts";
 
 type Line = { readonly level: string; readonly event: string };
 
-/** Real sockets, and how often somebody could have connected to us. */
+/** Real sockets that count how often a port was opened for connections. */
 function counted(changed: Partial<NodeSockets> = {}): NodeSockets & { listened: number } {
   return {
     ...tcpSockets,
@@ -66,7 +66,7 @@ const TWO = "PLAINTEXT://127.0.0.1:0,PLAINTEXT_HOST://127.0.0.1:0";
 const names = { "listener.security.protocol.map": "PLAINTEXT:PLAINTEXT,PLAINTEXT_HOST:PLAINTEXT" };
 
 describe("finding the ports to listen on", () => {
-  it("any port becomes a number, another for each listener, and clients are told it", async () => {
+  it("resolves port 0 to a different port for each listener, and advertises it", async () => {
     const all = await Promise.all(
       Array.from({ length: 20 }, () => mustHold({ listeners: TWO, ...names })),
     );
@@ -79,7 +79,7 @@ describe("finding the ports to listen on", () => {
     }
   });
 
-  it("a known port does not open for a moment: clients may be waiting for that", async () => {
+  it("doesn't briefly open a fixed port, because clients may be waiting for it", async () => {
     const port = await freePort();
     for (const host of ["127.0.0.1", "", "localhost"]) {
       const sockets = counted();
@@ -90,7 +90,7 @@ describe("finding the ports to listen on", () => {
     }
   });
 
-  it("one in use is told, also where its owner would share it", async () => {
+  it("reports a port in use, even if its owner allows sharing", async () => {
     const { port, close } = await listening();
     for (const host of ["127.0.0.1", "0.0.0.0"]) {
       const said = `cannot listen on ${host}:${port}: it is in use; stop what listens there, or choose another port`;
@@ -99,12 +99,12 @@ describe("finding the ports to listen on", () => {
     await close();
   });
 
-  it("an address that is not this machine's", async () => {
+  it("reports an address that doesn't belong to this machine", async () => {
     const found = await hold("PLAINTEXT://192.0.2.1:9092");
     assert.ok(typeof found === "string" && found.includes("EADDRNOTAVAIL"));
   });
 
-  it("of several the one that cannot be had is named, and the others are let go", async () => {
+  it("names the port that is unavailable, and releases the others", async () => {
     const { port, close } = await listening();
     const free = await freePort();
     const listeners = `PLAINTEXT://127.0.0.1:${free},PLAINTEXT_HOST://127.0.0.1:${port}`;
@@ -119,7 +119,7 @@ describe("finding the ports to listen on", () => {
 });
 
 describe("the port of a controller", () => {
-  it("is looked at and held with the others", async () => {
+  it("is checked and reserved with the others", async () => {
     const { port, close } = await listening();
     const properties = {
       listeners: `PLAINTEXT://127.0.0.1:0,CONTROLLER://127.0.0.1:${port}`,
@@ -136,7 +136,7 @@ describe("the port of a controller", () => {
   });
 });
 
-describe("holding an address", { skip: process.platform !== "linux" }, () => {
+describe("reserving an address", { skip: process.platform !== "linux" }, () => {
   const pairs: readonly (readonly [string, string, boolean])[] = [
     ["127.0.0.1", "127.0.0.1", true],
     ["127.0.0.1", "localhost", true],
@@ -164,7 +164,7 @@ describe("holding an address", { skip: process.platform !== "linux" }, () => {
     });
   }
 
-  it("one of many that want it at once gets it", async () => {
+  it("succeeds for only one of several concurrent attempts", async () => {
     const port = await freePort();
     for (let round = 0; round < 10; round++) {
       const hosts = ["127.0.0.1", "localhost", "", "0.0.0.0", "127.0.0.1"];
@@ -176,11 +176,11 @@ describe("holding an address", { skip: process.platform !== "linux" }, () => {
   });
 });
 
-describe("the name that others are told", () => {
+describe("the advertised host name", () => {
   const called = (name: string, doubt: string | null): NodeSockets =>
     counted({ machineName: (done) => setImmediate(done, { name, doubt }) });
 
-  it("is the machine's where a node listens everywhere", async () => {
+  it("is the machine's name if the node listens on all interfaces", async () => {
     const lines: Line[] = [];
     for (const host of ["", "0.0.0.0", "[::]"]) {
       const held = await mustHold(`PLAINTEXT://${host}:0`, called("box", null), lines);
@@ -190,7 +190,7 @@ describe("the name that others are told", () => {
     assert.ok(lines.length === 3 && lines.every(({ level }) => level === "info"));
   });
 
-  it("is also that of its controller", async () => {
+  it("is also used for the controller listener", async () => {
     const listeners = "PLAINTEXT://127.0.0.1:0,CONTROLLER://:9093";
     const sockets = called("box", null);
     const held = await mustHold(
@@ -207,7 +207,7 @@ describe("the name that others are told", () => {
     held.release();
   });
 
-  it("comes with a warning where it may not be found", async () => {
+  it("causes a warning if it might not resolve", async () => {
     const lines: Line[] = [];
     const held = await mustHold("PLAINTEXT://:0", called("0123456789ab", "a container"), lines);
     held.release();
@@ -217,7 +217,7 @@ describe("the name that others are told", () => {
     );
   });
 
-  it("is not looked for where the settings say better", async () => {
+  it("isn't looked up if the settings provide one", async () => {
     const sockets = counted({ machineName: () => assert.fail("asked") });
     const told = { listeners: "PLAINTEXT://:0", "advertised.listeners": "PLAINTEXT://a.test:1" };
     for (const properties of [told, { listeners: "PLAINTEXT://127.0.0.1:0" }]) {
@@ -225,7 +225,7 @@ describe("the name that others are told", () => {
     }
   });
 
-  it("is one that this machine finds itself by, or an address", async () => {
+  it("resolves on this machine, or is an IP address", async () => {
     const { name } = await new Promise<{ name: string }>((resolve) =>
       tcpSockets.machineName(resolve),
     );

@@ -1,4 +1,4 @@
-// Where a node listens, on systems of several kinds, and what it tells clients of that.
+// Where a node listens on different operating systems, and what it advertises to clients.
 
 import { strict as assert } from "node:assert";
 import { join } from "node:path";
@@ -24,9 +24,9 @@ const preload = join(import.meta.dirname, "../support/systems/other-system.cjs")
 const coordinatorApi = { request: FindCoordinatorRequest, response: FindCoordinatorResponse };
 const clusterApi = { request: DescribeClusterRequest, response: DescribeClusterResponse };
 
-describe("several worker threads where one listener has an address", () => {
+describe("several worker threads behind one listener", () => {
   for (const platform of ["darwin", "win32", "linux"]) {
-    it(`are all of use: ${platform}`, async (t) => {
+    it(`are all used: ${platform}`, async (t) => {
       const node = runGofka(
         t,
         ["start", "--port", "0", "--workers", "2", "--data-dir", join(scratchDirectory(t), "data")],
@@ -48,8 +48,8 @@ describe("several worker threads where one listener has an address", () => {
   }
 });
 
-describe("two nodes that are started at once on one port", () => {
-  it("of several worker threads: one serves, the other is refused", async (t) => {
+describe("two nodes that start on the same port at the same time", () => {
+  it("don't share it, even with several workers: one starts and the other fails", async (t) => {
     const scratch = scratchDirectory(t);
     for (let round = 0; round < 5; round++) {
       const [port] = await freePorts(1);
@@ -72,7 +72,7 @@ describe("two nodes that are started at once on one port", () => {
   });
 });
 
-/** As the files for Docker Compose have it that come with Kafka's images. */
+/** The listener setup of the Docker Compose files that come with Kafka's images. */
 async function composeSettings() {
   const [inside, outside] = (await freePorts(2)) as [number, number];
   const settings = {
@@ -84,14 +84,14 @@ async function composeSettings() {
   return { settings, inside, outside };
 }
 
-/** Every place where a broker's address is told. */
+/** Collects the broker's address from every API that reports it. */
 async function toldTo(client: TestClient): Promise<string[]> {
   const { brokers } = await client.metadata([]);
   const { brokers: described } = await client.ask(clusterApi, {
     includeClusterAuthorizedOperations: false,
   });
   let coordinators: readonly { host: string; port: number }[] = [];
-  await until("the topic of the groups' offsets is there", async () => {
+  await until("the offsets topic exists", async () => {
     const found = await client.ask(coordinatorApi, { keyType: 0, coordinatorKeys: ["g"] });
     ({ coordinators } = found);
     return found.coordinators[0]!.errorCode === 0;
@@ -99,9 +99,9 @@ async function toldTo(client: TestClient): Promise<string[]> {
   return [...brokers, ...coordinators, ...described].map(({ host, port }) => `${host}:${port}`);
 }
 
-describe("a node of two listeners", () => {
+describe("a node with two listeners", () => {
   for (const workers of [0, 2]) {
-    it(`tells clients of the one they came in by, on ${workers} worker threads`, async () => {
+    it(`advertises the listener that the client connected to, with ${workers} worker threads`, async () => {
       const { settings, inside, outside } = await composeSettings();
       await using node = await Gofka.start({ workers, logLevel: "silent", config: settings });
       assert.equal(node.bootstrapServers, `127.0.0.1:${inside}`);
@@ -117,8 +117,8 @@ describe("a node of two listeners", () => {
   }
 });
 
-describe("a node that listens at localhost", () => {
-  it("is reached by both of its addresses", async (t) => {
+describe("a node that listens on localhost", () => {
+  it("accepts both IPv4 and IPv6 connections", async (t) => {
     if (!hasIpv6) return t.diagnostic("NOT RUN: IPv6 is off here");
     await using node = await Gofka.start({
       workers: 2,
@@ -133,8 +133,8 @@ describe("a node that listens at localhost", () => {
 });
 
 describe("a node that advertises the host at which it was reached", () => {
-  it("tells each client its own, wherever brokers are named", async (t) => {
-    if (process.platform !== "linux") return t.diagnostic("NOT RUN: 127.0.0.2 is no address here");
+  it("gives each client the host that it connected to, in every API", async (t) => {
+    if (process.platform !== "linux") return t.diagnostic("NOT RUN: 127.0.0.2 is unavailable");
     await using node = await Gofka.start({
       logLevel: "silent",
       config: { listeners: "PLAINTEXT://:0", "gofka.advertise.reached.host": true },
@@ -146,8 +146,8 @@ describe("a node that advertises the host at which it was reached", () => {
   });
 });
 
-describe("a node that listens everywhere", () => {
-  it("is told by the machine's name", async () => {
+describe("a node that listens on all interfaces", () => {
+  it("advertises the machine's name", async () => {
     const { name } = await new Promise<{ name: string }>((resolve) =>
       tcpSockets.machineName(resolve),
     );
@@ -161,7 +161,7 @@ describe("a node that listens everywhere", () => {
     assert.deepEqual([broker!.host, broker!.port], [name, node.port]);
   });
 
-  it("does so where IPv6 is off, its controller too", async (t) => {
+  it("also starts without IPv6, including its controller", async (t) => {
     const settings = [
       "listeners=PLAINTEXT://:0,LOCAL://localhost:0,CONTROLLER://:0",
       "controller.listener.names=CONTROLLER",

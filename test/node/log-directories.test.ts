@@ -1,5 +1,5 @@
-// A node with two data directories: what lies where, what is found again, and what goes on when one of
-// them fails.
+// A node with two data directories: partition placement, restarts, and the failure of one
+// directory.
 
 import { strict as assert } from "node:assert";
 import {
@@ -34,7 +34,7 @@ const CLEAN_MARK = ".kafka_cleanshutdown";
 const metadata = { request: MetadataRequest, response: MetadataResponse };
 const logDirs = { request: DescribeLogDirsRequest, response: DescribeLogDirsResponse };
 
-it("a pool of threads that one slow disk can take whole is told of, with what to set", async (t) => {
+it("warns, with the setting to change, if one slow disk could occupy the whole thread pool", async (t) => {
   const scratch = scratchDirectory(t);
   const words = ["start", "--port", "0", "--set", `log.dirs=${scratch}/one,${scratch}/two`];
   const env = { UV_THREADPOOL_SIZE: "1" };
@@ -57,7 +57,7 @@ class Stage {
     return Gofka.start({ logLevel: "silent", config });
   }
 
-  /** With a topic over both directories, and a record in each partition. */
+  /** Creates a topic that spans both directories, with a record in each partition. */
   async filled(): Promise<void> {
     await using node = await this.start();
     using client = new TestClient(node.bootstrapServers);
@@ -67,7 +67,7 @@ class Stage {
     }
   }
 
-  /** As if the disk were gone: what is in its place is no directory. */
+  /** Simulates a lost disk by replacing the directory with a file. */
   loseSecond(): void {
     renameSync(this.second, `${this.second}-away`);
     writeFileSync(this.second, "");
@@ -90,7 +90,7 @@ async function checkAll(node: Gofka, indexes: readonly number[] = [0, 1, 2, 3]):
   }
 }
 
-/** `error path partitions` of each directory. */
+/** Returns the error, path and partitions of each directory. */
 async function described(client: TestClient): Promise<(string | number)[][]> {
   const { results } = await client.ask(logDirs, { topics: null });
   return results.map(({ errorCode, logDir, topics, totalBytes }) => {
@@ -100,7 +100,7 @@ async function described(client: TestClient): Promise<(string | number)[][]> {
 }
 
 describe("a node with two data directories", () => {
-  it("spreads partitions over both, each with files of its own, and finds all again", async (t) => {
+  it("spreads partitions over both, and finds them all after a restart", async (t) => {
     const stage = new Stage(t);
     await stage.filled();
     const { first, second } = stage;
@@ -140,14 +140,14 @@ describe("a node with two data directories", () => {
     assert.equal(existsSync(join(stage.second, "orders-1")), false);
   });
 
-  it("does not start with one partition in both, and says so", async (t) => {
+  it("refuses to start if a partition exists in both", async (t) => {
     const stage = new Stage(t);
     await stage.filled();
     cpSync(join(stage.second, "orders-1"), join(stage.first, "orders-1"), { recursive: true });
     await assert.rejects(stage.start(), /partition orders-1 exists in both/);
   });
 
-  it("starts without the second; its partitions are offline, and back when it is", async (t) => {
+  it("starts without the second, whose partitions stay offline until it's back", async (t) => {
     const stage = new Stage(t);
     await stage.filled();
     stage.loseSecond();
@@ -162,7 +162,7 @@ describe("a node with two data directories", () => {
         [0, stage.first, 2],
         [ErrorCode.KAFKA_STORAGE_ERROR, stage.second, 0],
       ]);
-      // New partitions go where they can be kept.
+      // New partitions go to the healthy directory.
       await client.createTopic("new", 2);
       assert.deepEqual(await client.produce("new", 1, ["value"]), [0]);
     }
@@ -199,14 +199,14 @@ describe("a node with two data directories", () => {
     });
   });
 
-  it("goes on when the second fails, and takes its partitions alone offline", async (t) => {
+  it("keeps running when the second fails, and takes only its partitions offline", async (t) => {
     const stage = new Stage(t);
     await using node = await stage.start();
     using client = new TestClient(node.bootstrapServers);
     await client.createTopic(TOPIC, PARTITIONS, { "internal.segment.bytes": "2000" });
     const options = { attemptsMax: 3 };
     stage.loseSecond();
-    // Open files outlive their directory; the next segment cannot be made.
+    // Open files outlive their directory, so the failure only shows at the next segment.
     await until("the directory is offline", async () => {
       await client.deliver(TOPIC, 1, ["x".repeat(1_500)], options);
       return (await described(client))[1]![0] === ErrorCode.KAFKA_STORAGE_ERROR;

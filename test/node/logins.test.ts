@@ -1,5 +1,5 @@
-// Logins at a running node: its own client by each mechanism, users that are made while it runs, and keys of tokens that
-// are replaced.
+// Logins on a running node: each mechanism with Gofka's client, users created at runtime, and
+// rotated token keys.
 
 import { strict as assert } from "node:assert";
 import { randomBytes } from "node:crypto";
@@ -23,8 +23,8 @@ const alter = {
   response: AlterUserScramCredentialsResponse,
 };
 
-describe("a node where clients log in", () => {
-  it("knows each by its mechanism, and goes on with them when sessions end", async (t) => {
+describe("a node that requires logins", () => {
+  it("authenticates clients with each mechanism, and reauthenticates them when sessions expire", async (t) => {
     const issuer = new TokenIssuer();
     const jwks = join(scratchDirectory(t), "jwks.json");
     writeFileSync(jwks, issuer.jwks);
@@ -63,7 +63,7 @@ describe("a node where clients log in", () => {
     const next = new TokenIssuer("second");
     writeFileSync(jwks, next.jwks);
     using later = as({ mechanism: "OAUTHBEARER", token: () => next.token() });
-    await until("the new key counts", () =>
+    await until("the new key is accepted", () =>
       later.metadata().then(
         () => true,
         () => false,

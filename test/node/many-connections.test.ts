@@ -1,5 +1,5 @@
-// Connections that nobody uses, many of them: the node stays up, answers others, and lets go of what
-// they cost when they are gone. And more connections than the process may have descriptors for.
+// Thousands of idle connections: the node keeps serving other clients, and frees their resources
+// when they close. Also covers more connections than the file descriptor limit allows.
 
 import { strict as assert } from "node:assert";
 import { readFileSync, readdirSync } from "node:fs";
@@ -12,12 +12,12 @@ import { runGofka, runProgram } from "../support/node-process.ts";
 import { scratchDirectory } from "../support/scratch.ts";
 
 const WANTED = 5_000;
-/** What the test and the node need beside the connections. */
+/** Descriptors that the test and the node need for other things. */
 const OTHER_DESCRIPTORS = 500;
-/** Connections that come at a time, and wait to be accepted: below the backlog. */
+/** Connections to open at once. This must stay below the listen backlog. */
 const AT_ONCE = 200;
 
-/** Node.js raises its own limit to the hard one, so that is the one that counts. */
+/** Returns the hard limit, because Node.js raises its soft limit to that. */
 function descriptorsMax(): number {
   try {
     const limits = readFileSync("/proc/self/limits", "utf8");
@@ -66,7 +66,7 @@ function descriptorsOf(pid: number): number {
 }
 
 describe("a node with many idle connections", { skip: process.platform !== "linux" }, () => {
-  it("stays up and answers others", async (t) => {
+  it("stays up and serves other clients", async (t) => {
     const count = Math.min(WANTED, descriptorsMax() - OTHER_DESCRIPTORS);
     const node = runGofka(t, ["start", "--port", "0", "--data-dir", scratchDirectory(t)]);
     const address = await node.ready();
@@ -91,10 +91,10 @@ describe("a node with many idle connections", { skip: process.platform !== "linu
     assert.equal((await node.ended()).code, 0);
   });
 
-  it("keeps descriptors for its files when more connect than it has any for", async (t) => {
+  it("reserves descriptors for its files when connections exceed the limit", async (t) => {
     const main = new URL("../../src/main.ts", import.meta.url).pathname;
     const words = [main, "start", "--port", "0", "--data-dir", scratchDirectory(t)];
-    // The shell sets the limit that Node.js would raise otherwise.
+    // Set the hard limit in the shell, so that Node.js can't raise it.
     const limited = `ulimit -n 160; exec "${process.execPath}" ${words.join(" ")}`;
     const node = runProgram(t, ["-c", limited], { command: "/bin/bash" });
     const address = await node.ready();
@@ -107,8 +107,8 @@ describe("a node with many idle connections", { skip: process.platform !== "linu
     const idle = new IdleConnections(t, address);
     await idle.add(300);
     await node.heard(/ulimit.*refused a client connection: the limit is reached/);
-    assert.ok(idle.open.size > 20, `${idle.open.size} were let in`);
-    // Whoever is in is served, with new segments and new files too.
+    assert.ok(idle.open.size > 20, `${idle.open.size} were accepted`);
+    // Connected clients are still served, even if that needs new segment files.
     const large = "x".repeat(600_000);
     for (let index = 0; index < partitions; index++) {
       for (let n = 0; n < 3; n++) await client.produce("t", index, [large]);
@@ -117,7 +117,7 @@ describe("a node with many idle connections", { skip: process.platform !== "linu
     assert.deepEqual(await client.produce("u", 2, ["x"]), [0]);
 
     idle.endAll();
-    await until("others are let in", async () => {
+    await until("new connections are accepted", async () => {
       using later = new TestClient(address);
       return await later.produce("u", 2, ["y"]).then(
         () => true,

@@ -1,6 +1,6 @@
-// What must not wait for data: a node whose data worker stands still, or whose data is on a disk that does,
-// goes on to lead the cluster and to commit what it is asked for. Three nodes, each with a worker for data
-// and one for the metadata.
+// Metadata must not wait for data. A node whose data worker or data disk is stalled keeps leading
+// the cluster and committing changes. Each of the three nodes has one data worker and one metadata
+// worker.
 
 import { strict as assert } from "node:assert";
 import { execFileSync } from "node:child_process";
@@ -25,11 +25,11 @@ import { scratchDirectory } from "../support/scratch.ts";
 const quorumApi = { request: DescribeQuorumRequest, response: DescribeQuorumResponse };
 const producerIdApi = { request: InitProducerIdRequest, response: InitProducerIdResponse };
 
-/** Several times as long as a leader that is not heard of stays one. */
+/** Several times longer than a silent leader keeps its leadership. */
 const STANDS_STILL_MS = 14_000;
 const ELECTION_TIMEOUT_MS = 4_000;
 const POOL_THREADS = 8;
-/** Half of the pool is for data, and half of that for what waits for the disk. */
+/** Half of the pool is for data, and half of that is for syncs. */
 const SYNCS_MAX = 2;
 const PARTITIONS = 18;
 
@@ -42,7 +42,7 @@ async function started(t: TestContext) {
   const clients = Array.from({ length: NODES }, (_, at) => cluster.client(at));
   await clients[0]!.createTopic("spread", PARTITIONS);
   for (const client of clients) {
-    await eventually("every node tells of the topic", async () => {
+    await eventually("every node reports the topic", async () => {
       const { brokers, topics } = await client.metadata(["spread"]);
       return brokers.length === NODES && topics[0]?.partitions.length === PARTITIONS;
     });
@@ -63,7 +63,7 @@ async function quorumOf(client: TestClient, nodeId: number) {
   return { leaderId, leaderEpoch, highWatermark };
 }
 
-/** Those that this node leads. */
+/** Returns the partitions that the node leads. */
 async function partitionsOf(client: TestClient, nodeId: number): Promise<number[]> {
   const { topics } = await client.metadata(["spread"]);
   const led = topics[0]!.partitions.filter(({ leaderId }) => leaderId === nodeId);
@@ -71,7 +71,7 @@ async function partitionsOf(client: TestClient, nodeId: number): Promise<number[
 }
 
 describe("the metadata of a cluster", () => {
-  it("is led on by a node whose data worker stands still", async (t) => {
+  it("keeps its leader while that node's data worker is stalled", async (t) => {
     const { cluster, clients, before, leader, calm } = await started(t);
     const [index = 0] = await partitionsOf(clients[leader]!, leader + 1);
     const faults = cluster.faults[leader]!;
@@ -80,7 +80,7 @@ describe("the metadata of a cluster", () => {
     const produced = clients[leader]!.produce("spread", index, ["late"]).then(() => {
       isOver = true;
     });
-    await until("the worker stands still", () => faults.hasStruck);
+    await until("the worker is stalled", () => faults.hasStruck);
     let asked = 0;
     while (!isOver) {
       const { leaderId, leaderEpoch } = await quorumOf(clients[calm]!, calm + 1);
@@ -93,27 +93,27 @@ describe("the metadata of a cluster", () => {
     assert.deepEqual(await clients[calm]!.values("spread", index), ["late"]);
   });
 
-  it("is committed by nodes whose data is on disks that stand still", async (t) => {
+  it("is committed by nodes whose data disks are stalled", async (t) => {
     if (process.platform === "win32") return t.skip("there is no mkfifo");
     const { cluster, clients, before, leader, other, calm } = await started(t);
     const pipe = join(scratchDirectory(t), "pipe");
     execFileSync("mkfifo", [pipe]);
     const writes: Promise<unknown>[] = [];
     for (const at of [leader, other]) {
-      cluster.faults[at]!.arm({ kind: "syncs stand still", pathHas: "", pipe });
+      cluster.faults[at]!.arm({ kind: "syncs are stalled", pathHas: "", pipe });
       for (const index of await partitionsOf(clients[at]!, at + 1)) {
         writes.push(clients[at]!.produce("spread", index, ["late"]));
       }
     }
     const stuck = (): number => (existsSync(`${pipe}.log`) ? statSync(`${pipe}.log`).size : 0);
-    await until("all threads that data may have wait", () => stuck() >= 2 * SYNCS_MAX);
-    // A block of ids is a record of the metadata: one of the two has to have it on disk.
+    await until("all data threads are blocked", () => stuck() >= 2 * SYNCS_MAX);
+    // Allocating producer ids writes a metadata record, which one of the two must persist.
     const body = { transactionalId: null, transactionTimeoutMs: 1000 };
     const { errorCode } = await settled<InitProducerIdResponse>((done) =>
       clients[calm]!.cluster.callBroker(calm + 1, producerIdApi, body, done),
     );
     assert.equal(errorCode, ErrorCode.NONE);
-    assert.equal(stuck(), 2 * SYNCS_MAX, "no more of the pool than is theirs");
+    assert.equal(stuck(), 2 * SYNCS_MAX, "syncs stay within their share of the pool");
     const { leaderId, leaderEpoch, highWatermark } = await quorumOf(clients[calm]!, calm + 1);
     assert.deepEqual([leaderId, leaderEpoch], [before.leaderId, before.leaderEpoch]);
     assert.ok(highWatermark > before.highWatermark);

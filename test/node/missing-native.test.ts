@@ -1,4 +1,4 @@
-// Native code is optional: without it a node does the same in JavaScript, and says so once.
+// Native code is optional. Without it, a node uses the fallback codecs and warns once.
 
 import { strict as assert } from "node:assert";
 import { join } from "node:path";
@@ -12,7 +12,7 @@ const LONG = "a value longer than what is summed up in JavaScript anyway; ".repe
 
 describe("a node without the binaries of its native packages", () => {
   for (const hosts of ["0", "2"]) {
-    it(`takes and serves compressed records, and warns once (--workers ${hosts})`, async (t) => {
+    it(`accepts and serves compressed records, and warns once (--workers ${hosts})`, async (t) => {
       const words = ["start", "--port", "0", "--workers", hosts, "--data-dir", scratchDirectory(t)];
       const node = runGofka(t, words, { nodeOptions: ["--import", preload] });
       using client = new TestClient(await node.ready());

@@ -1,5 +1,5 @@
-// A producer that counts nanoseconds: taken where the topic sets no bound, on whichever worker thread the
-// partition lives, and told back to the last digit by everything that names a time.
+// A producer that writes timestamps in nanoseconds. A topic without timestamp limits accepts them
+// on every worker, and all APIs return them without losing digits.
 
 import { strict as assert } from "node:assert";
 import { it } from "node:test";
@@ -35,7 +35,7 @@ function batchAt(timestamp: bigint): Uint8Array {
   return batch;
 }
 
-it("nanoseconds are stored, found and told exactly", async () => {
+it("stores, looks up and returns nanosecond timestamps exactly", async () => {
   await using node = await Gofka.start({ workers: 2, logLevel: "error" });
   using client = new TestClient(node.bootstrapServers);
   const unbounded = { "message.timestamp.after.max.ms": "9223372036854775807" };
@@ -47,7 +47,7 @@ it("nanoseconds are stored, found and told exactly", async () => {
     const produceApi = { request: ProduceRequest, response: ProduceResponse };
     const partitionData = [{ index, records: batchAt(NANOSECONDS) }];
     const body = { acks: -1, timeoutMs: 10_000, topicData: [{ name: "precise", partitionData }] };
-    // The second one is known, and the answer has the time of the first.
+    // The second request is a duplicate, so its response has the first one's timestamp.
     const answers = [
       await connection.ask(produceApi, 9, body),
       await connection.ask(produceApi, 9, body),

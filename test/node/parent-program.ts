@@ -1,4 +1,4 @@
-// A program that starts a cluster, pauses one of its nodes, and then waits to be killed itself.
+// Starts a cluster, pauses one of its nodes, and waits to be killed.
 
 import { Gofka } from "../../src/library/index.ts";
 

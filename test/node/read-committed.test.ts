@@ -1,4 +1,4 @@
-// Readers of what is committed, while a transaction is open.
+// `read_committed` consumers during an open transaction.
 
 import { strict as assert } from "node:assert";
 import { it } from "node:test";
@@ -10,7 +10,7 @@ import { TestClient } from "../support/kafka-client.ts";
 
 const TOPIC = "orders";
 
-it("are told the high watermark as it is, though there is nothing to read", async () => {
+it("returns the current high watermark even if no records are readable", async () => {
   await using node = await Gofka.start();
   using reading = new TestClient(node.bootstrapServers);
   await reading.createTopic(TOPIC);
@@ -24,7 +24,7 @@ it("are told the high watermark as it is, though there is nothing to read", asyn
   };
   await producer.transaction(async (transaction) => {
     for (let sent = 0; sent < 3; sent++) {
-      // Twice: the second answer may rest on the first.
+      // Fetch twice, because the second response may be derived from the first.
       for (let time = 0; time < 2; time++) assert.deepEqual(await told(), [0, sent]);
       await transaction.send(TOPIC, { value: `order ${sent}` });
     }

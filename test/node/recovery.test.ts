@@ -21,7 +21,10 @@ function write(machines: Machines, first: number, last: number): void {
   machines.run(1, `${lines} | gofka produce orders --key-delimiter : --timeout 60 ${ANY_NODE}`);
 }
 
-/** Kills a node that the recipe has relied on. The others must take a record, and have the numbers 1 to `last`. */
+/**
+ * Kills a node that the recipe relied on. The others must accept a record and have the numbers 1 to
+ * `last`.
+ */
 function checkWithout(machines: Machines, nodeId: number, last: number): void {
   machines.run(nodeId, "systemctl kill gofka");
   write(machines, last + 1, last + 1);
@@ -37,7 +40,7 @@ function checkWithout(machines: Machines, nodeId: number, last: number): void {
 }
 
 describe("recovery", () => {
-  it("replaces a node that is lost for good", async (t) => {
+  it("replaces a node that is permanently lost", async (t) => {
     const machines = withRecords(await Machines.make(t, "offsets.topic.num.partitions=3"));
     machines.run(1, `gofka consume orders --group g --count 100 ${ANY_NODE}`);
     machines.run(3, "systemctl kill gofka");
@@ -71,7 +74,7 @@ describe("recovery", () => {
     assert.match(recover("--lost 2,3 --yes").stderr, /in use by/);
     for (const nodeId of [2, 3]) machines.run(nodeId, "systemctl kill gofka; rm -r /var/lib/gofka");
     machines.run(1, "systemctl stop gofka");
-    // A service manager brings them back, and they begin an empty cluster.
+    // A service manager restarts them, and they form an empty cluster.
     for (const nodeId of [2, 3]) machines.run(nodeId, "systemctl start gofka");
     machines.run(
       2,
@@ -90,7 +93,7 @@ describe("recovery", () => {
     checkWithout(machines, 1, 100);
   });
 
-  it("continues with one node when the other two are gone for good", async (t) => {
+  it("continues with one node when the other two are permanently lost", async (t) => {
     const machines = withRecords(await Machines.make(t));
     for (const nodeId of [2, 3, 1]) machines.run(nodeId, "systemctl kill gofka");
     const isRoot = process.getuid?.() === 0;
@@ -112,7 +115,7 @@ describe("recovery", () => {
     checkWithout(machines, 1, 150);
   });
 
-  it("makes room on a full disk", async (t) => {
+  it("frees space on a full disk", async (t) => {
     const settings = [
       TWO_DISKS,
       "log.segment.bytes=1048576",

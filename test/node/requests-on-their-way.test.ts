@@ -1,5 +1,5 @@
-// Clients that send much faster than they read: hundreds of requests on their way on one connection
-// are all answered, in order, and others are served beside them.
+// Clients that send much faster than they read. All pipelined requests on a connection get their
+// responses in order, and other clients are still served.
 
 import assert from "node:assert/strict";
 import { describe, it } from "node:test";
@@ -13,7 +13,7 @@ import { isHealthy, RawConnection } from "../foreign/raw-connection.ts";
 const METADATA_VERSION = 12;
 const FETCH_VERSION = 12;
 
-/** Checks that exactly these answers come, in this order; `ids` start at 1. */
+/** Checks that exactly these responses arrive, in order. Correlation ids start at 1. */
 async function hearInOrder(
   connection: RawConnection,
   requests: readonly [key: number, version: number][],
@@ -25,9 +25,9 @@ async function hearInOrder(
   }
 }
 
-describe("requests on their way on one connection", () => {
+describe("pipelined requests on one connection", () => {
   for (const workers of [0, 2]) {
-    it(`are answered in order, 10,000 of them, with ${workers} worker threads`, async (t) => {
+    it(`are answered in order, 10,000 in a row, with ${workers} worker threads`, async (t) => {
       await using node = await Gofka.start({ workers });
       const connection = await RawConnection.open(node.bootstrapServers);
       t.after(() => connection.end());
@@ -44,14 +44,14 @@ describe("requests on their way on one connection", () => {
     });
   }
 
-  it("are answered when the client reads nothing before it has sent 3,000", async (t) => {
+  it("are answered even if the client sends 3,000 before reading", async (t) => {
     await using node = await Gofka.start();
     const connection = await RawConnection.open(node.bootstrapServers);
     t.after(() => connection.end());
     connection.stopReading();
     const body = { topics: [], allowAutoTopicCreation: false };
     const fetch = { maxWaitMs: 1, minBytes: 1, maxBytes: 1_000, topics: [] };
-    // Every tenth waits for a moment, and those behind it with it.
+    // Every tenth request waits briefly, which delays the ones behind it.
     const frames = Array.from({ length: 3_000 }, (_, index) =>
       index % 10 === 0
         ? connection.frameOf(FetchRequest, FETCH_VERSION, fetch)

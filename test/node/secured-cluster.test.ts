@@ -1,5 +1,5 @@
-// Nodes that prove themselves to one another by certificates: they are a cluster, and one that another
-// authority has signed does not come to it.
+// Nodes that authenticate each other with certificates. They form a cluster, and reject a node
+// whose certificate is from another authority.
 
 import { strict as assert } from "node:assert";
 import { join } from "node:path";
@@ -22,7 +22,7 @@ function secured(authority: "authority" | "stranger"): Record<string, string> {
 }
 
 describe("a cluster with TLS between its nodes", () => {
-  it("takes changes, and lets nobody in whom another authority has signed", async (t) => {
+  it("accepts changes, and rejects a node signed by another authority", async (t) => {
     await using cluster = await Gofka.startCluster({ nodes: 2, config: secured("authority") });
     using client = new TestClient(cluster.bootstrapServers.split(",")[0]!);
     await client.createTopic("secured", 2);
@@ -44,7 +44,7 @@ describe("a cluster with TLS between its nodes", () => {
     assert.ok(view?.members.every(({ nodeId }) => nodeId !== 9));
   });
 
-  it("is not begun without a key", async (t) => {
+  it("doesn't start without a key", async (t) => {
     const config = { ...secured("authority"), "ssl.keystore.location": "/nowhere/node.pem" };
     const dataDir = join(scratchDirectory(t), "keyless");
     await assert.rejects(Gofka.startCluster({ nodes: 2, config, dataDir }), {
@@ -54,8 +54,8 @@ describe("a cluster with TLS between its nodes", () => {
   });
 });
 
-describe("a cluster whose clients come by TLS", () => {
-  it("copies replicas the same way", async (t) => {
+describe("a cluster whose clients use TLS", () => {
+  it("also replicates over TLS", async (t) => {
     const authority = await Authority.create(scratchDirectory(t));
     const node = await authority.sign("node");
     const config = {

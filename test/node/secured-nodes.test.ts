@@ -1,5 +1,5 @@
-// Nodes as `gofka secure` makes them: a cluster by certificates that name its nodes. Who comes with a client's
-// certificate is none of them.
+// Nodes set up by `gofka secure`. Their certificates carry node ids, so a client certificate can't
+// be used to join the cluster.
 
 import { strict as assert } from "node:assert";
 import { readFileSync } from "node:fs";
@@ -11,7 +11,7 @@ import { freePorts } from "../support/node-cluster.ts";
 import { runGofka } from "../support/node-process.ts";
 import { scratchDirectory } from "../support/scratch.ts";
 
-/** Of three nodes those that are named are made; each has its folder in `secrets`. */
+/** Sets up the listed nodes of a three-node cluster. Each gets a folder in `secrets`. */
 async function secureThree(t: TestContext, made = [1, 2, 3]) {
   const scratch = scratchDirectory(t);
   const secrets = join(scratch, "secrets");
@@ -49,8 +49,8 @@ function adminOf(secrets: string, address: string): TestClient {
   return new TestClient(address, { tls, credentials });
 }
 
-describe("three nodes that gofka secure has made", () => {
-  it("take one for a stranger that shows a client's certificate", async (t) => {
+describe("three nodes set up by gofka secure", () => {
+  it("reject a node that presents a client certificate", async (t) => {
     const { secrets, start, address } = await secureThree(t);
     const theirs = "listener.name.controller.ssl.keystore.location";
     const stranger = start(3, { [theirs]: join(secrets, "node-3/listener.pem") });
@@ -72,7 +72,7 @@ describe("three nodes that gofka secure has made", () => {
       assert.equal(each.stderr.match(new RegExp(refused, "g"))?.length, 1);
   });
 
-  it("do not start with the certificate of another one", async (t) => {
+  it("refuse to start with another node's certificate", async (t) => {
     const { secrets, start } = await secureThree(t, [2, 3]);
     const theirs = "listener.name.controller.ssl.keystore.location";
     const node = start(3, { [theirs]: join(secrets, "node-2/peer.pem") });

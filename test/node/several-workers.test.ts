@@ -1,4 +1,4 @@
-// Nodes of two and three worker threads: whatever connection a client has, it sees one node.
+// Nodes with two or three worker threads. Every connection sees the same node.
 
 import { strict as assert } from "node:assert";
 import { after, before, describe, it } from "node:test";
@@ -15,7 +15,7 @@ import { listenersOn } from "../support/kernel-listeners.ts";
 import { errorName, TestClient } from "../support/kafka-client.ts";
 import { scratchDirectory } from "../support/scratch.ts";
 
-/** Enough that no worker of three is left without one: (2/3)^24 times 3 is 1 in 5,600. */
+/** Enough to reach all three workers. The chance of missing one is 3 * (2/3)^24, or 1 in 5,600. */
 const CLIENTS = 24;
 const PARTITIONS = 12;
 
@@ -23,7 +23,7 @@ const metadataApi = { request: MetadataRequest, response: MetadataResponse };
 const fetchApi = { request: FetchRequest, response: FetchResponse };
 
 for (const workers of [2, 3]) {
-  describe(`a node of ${workers} workers`, () => {
+  describe(`a node with ${workers} workers`, () => {
     let node: Gofka;
     let clients: TestClient[];
 
@@ -39,11 +39,11 @@ for (const workers of [2, 3]) {
 
     const someone = (n: number): TestClient => clients[n % CLIENTS]!;
 
-    it("listens with all of them", { skip: process.platform !== "linux" }, () => {
+    it("listens on every worker", { skip: process.platform !== "linux" }, () => {
       assert.equal(listenersOn(node.port), workers);
     });
 
-    it("spreads a topic's partitions over all of them", async () => {
+    it("spreads a topic's partitions over all workers", async () => {
       await someone(0).createTopic("spread", PARTITIONS);
       const { topicId } = (await someone(0).metadata(["spread"])).topics[0]!;
       const places = Array.from({ length: PARTITIONS }, (_, index) =>
@@ -52,11 +52,11 @@ for (const workers of [2, 3]) {
       assert.deepEqual(new Set(places), new Set(Array.from({ length: workers }, (_, n) => n)));
     });
 
-    it("gives the same records to a crowd of readers, on whatever workers they are", async () => {
+    it("returns the same records to many consumers on different workers", async () => {
       await followedByAll(clients, { repeats: 100, recordsLeast: 3 });
     });
 
-    it("takes and gives records of every partition on every connection", async () => {
+    it("accepts and serves records for every partition on every connection", async () => {
       await someone(0).createTopic("crossing", PARTITIONS);
       await Promise.all(
         clients.map(async (client, n) => {
@@ -75,7 +75,7 @@ for (const workers of [2, 3]) {
       );
     });
 
-    it("answers one fetch from partitions of all of them", async () => {
+    it("answers a single fetch with partitions from all workers", async () => {
       await someone(1).createTopic("together", PARTITIONS);
       for (let index = 0; index < PARTITIONS; index++) {
         await someone(index).produce("together", index, [`in ${index}`]);
@@ -104,7 +104,7 @@ for (const workers of [2, 3]) {
       );
     });
 
-    it("wakes a parked fetch for what was produced through another worker", async () => {
+    it("wakes a waiting fetch when a record is produced through another worker", async () => {
       await someone(2).createTopic("parked", PARTITIONS);
       const { topicId } = (await someone(2).metadata(["parked"])).topics[0]!;
       const waiting = clients.map(async (_, n) => {
@@ -134,25 +134,25 @@ for (const workers of [2, 3]) {
       await Promise.all(waiting);
     });
 
-    it("lets everyone use what was created as soon as it was answered", async () => {
+    it("makes a topic usable on every connection as soon as its creation is acknowledged", async () => {
       for (let round = 0; round < 5; round++) {
         const name = `fresh-${round}`;
         await someone(round).createTopic(name, workers);
-        // No client but one has heard of the topic, and each asks at once.
+        // Only one client knows about the topic, and all of them request it at once.
         await Promise.all(
           clients.map(async (client, n) => {
             const { topics } = await client.metadata([name]);
             assert.equal(errorName(topics[0]!.errorCode), "NONE", `connection ${n}`);
             const { errorCode } = await client.fetchOnce(name, n % workers, 0);
             assert.equal(errorName(errorCode), "NONE", `connection ${n}`);
-            // Not even once may a client be told to try again.
+            // No client may get a retriable error.
             await client.produce(name, n % workers, ["x"], { attemptsMax: 1, idempotent: false });
           }),
         );
       }
     });
 
-    it("tells the same of itself on every connection", async () => {
+    it("describes itself identically on every connection", async () => {
       await someone(3).createTopic("alike", 3, { "retention.ms": "12345678" });
       const answers = await Promise.all(
         clients.map(async () => {
@@ -171,8 +171,8 @@ for (const workers of [2, 3]) {
   });
 }
 
-describe("a node of 2 workers with a disk", () => {
-  it("gives a crowd of readers what is large enough for buffers that are used again", async (t) => {
+describe("a node with 2 workers and a disk", () => {
+  it("serves many consumers with responses large enough to use pooled buffers", async (t) => {
     const node = await Gofka.start({
       workers: 2,
       logLevel: "silent",
@@ -188,7 +188,7 @@ describe("a node of 2 workers with a disk", () => {
   });
 });
 
-/** One of them writes a record, and all read it; some are a few records behind. */
+/** One client produces a record and all clients read it. Some lag a few records behind. */
 async function followedByAll(
   clients: readonly TestClient[],
   { repeats, recordsLeast }: { repeats: number; recordsLeast: number },
@@ -204,7 +204,7 @@ async function followedByAll(
         const { records } = await client.fetchOnce("followed", 0, from);
         const read = [...recordsFrom(records ?? new Uint8Array(0), from)];
         const got = read.map(({ value }) => Buffer.from(value ?? []).toString());
-        // Of large ones a fetch gets as many as there is memory for.
+        // A fetch returns only as many large records as memory allows.
         assert.ok(got.length >= Math.min(recordsLeast, texts.length - from), `${got.length}`);
         assert.deepEqual(got, texts.slice(from, from + got.length));
       }),

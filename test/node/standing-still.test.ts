@@ -1,4 +1,4 @@
-// A process that the system stops for longer than its members' sessions, and lets go on.
+// A node process that is suspended for longer than the session timeout, and then resumed.
 
 import { strict as assert } from "node:assert";
 import { it } from "node:test";
@@ -12,7 +12,7 @@ import { scratchDirectory } from "../support/scratch.ts";
 
 const SESSION_MS = 3_000;
 
-it("keeps the members of its groups", { timeout: 120_000 }, async (t) => {
+it("keeps its group members after being suspended", { timeout: 120_000 }, async (t) => {
   const node = runGofka(t, [
     ...["start", "--port", "0", "--workers", "2", "--data-dir", scratchDirectory(t)],
     ...["--set", "group.min.session.timeout.ms=1000"],
@@ -50,7 +50,7 @@ it("keeps the members of its groups", { timeout: 120_000 }, async (t) => {
   node.signal("SIGSTOP");
   await sleep(SESSION_MS + 1_500);
   node.signal("SIGCONT");
-  // Time enough for a rebalance, and for heartbeats that tell of one.
+  // Long enough for a rebalance, and for heartbeats to report it.
   await sleep(2_000);
   assert.deepEqual(heard.toSorted(), ["g0 assigned", "g1 assigned"]);
   assert.deepEqual(

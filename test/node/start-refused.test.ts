@@ -1,4 +1,4 @@
-// What a program hears when a node cannot be started: one sentence, and nothing left behind.
+// If a node can't start, the program gets a one-sentence error, and nothing is left behind.
 
 import { strict as assert } from "node:assert";
 import { existsSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
@@ -23,8 +23,8 @@ async function refusal(options: GofkaOptions): Promise<string> {
   return assert.fail("the node has started");
 }
 
-describe("an embedded node that cannot start says why in one line", () => {
-  it("a port in use", async () => {
+describe("an embedded node that can't start", () => {
+  it("reports a port in use", async () => {
     await using node = await Gofka.start(quiet);
     const { port } = node;
     assert.equal(
@@ -34,17 +34,17 @@ describe("an embedded node that cannot start says why in one line", () => {
     assert.match(await refusal({ port, workers: 2 }), /it is in use/);
   });
 
-  it("a port shared by the workers of another node", async () => {
+  it("reports a port that another node's workers share", async () => {
     await using node = await Gofka.start({ ...quiet, workers: 2 });
     assert.match(await refusal({ port: node.port, workers: 2 }), /it is in use/);
   });
 
-  it("an address that is not this machine's", async () => {
+  it("reports an address that doesn't belong to this machine", async () => {
     const config = { listeners: "PLAINTEXT://192.0.2.1:0" };
     assert.match(await refusal({ config }), /cannot listen on 192\.0\.2\.1:0: .*EADDRNOTAVAIL/);
   });
 
-  it("a directory that another running node has locked, whose process it names", async (t) => {
+  it("reports a locked directory, and names the process that holds it", async (t) => {
     const dataDir = scratchDirectory(t);
     await using _ = await Gofka.start({ ...quiet, dataDir });
     assert.equal(
@@ -53,7 +53,7 @@ describe("an embedded node that cannot start says why in one line", () => {
     );
   });
 
-  it("a directory of other things, which it leaves as they are", async (t) => {
+  it("reports a directory with unrelated files, and leaves them alone", async (t) => {
     const dataDir = scratchDirectory(t);
     writeFileSync(join(dataDir, "thesis.txt"), "years of work");
     const sentence = await refusal({ dataDir });
@@ -61,42 +61,42 @@ describe("an embedded node that cannot start says why in one line", () => {
     assert.deepEqual(readdirSync(dataDir), ["thesis.txt"]);
   });
 
-  it("a file where the directory should be", async (t) => {
+  it("reports a file in place of the directory", async (t) => {
     const path = join(scratchDirectory(t), "file");
     writeFileSync(path, "");
     assert.match(await refusal({ dataDir: path }), /cannot use the data directory .*\/file: /);
     assert.match(await refusal({ dataDir: join(path, "below") }), /cannot use the data directory/);
   });
 
-  it("the directory of another node", async (t) => {
+  it("reports a directory that belongs to another node", async (t) => {
     const dataDir = scratchDirectory(t);
     await (await Gofka.start({ ...quiet, dataDir, config: { "node.id": 3 } })).stop();
     const before = readFileSync(join(dataDir, "meta.properties"), "utf8");
     const sentence = await refusal({ dataDir, config: { "node.id": 4 } });
     assert.match(sentence, /belongs to node 3, but this node is 4; set node\.id=3/);
     assert.equal(readFileSync(join(dataDir, "meta.properties"), "utf8"), before);
-    assert.ok(existsSync(join(dataDir, CLEAN_MARK)), "the mark is for the next real start");
+    assert.ok(existsSync(join(dataDir, CLEAN_MARK)), "the clean shutdown marker is kept");
   });
 
-  it("a meta.properties that says nothing", async (t) => {
+  it("reports an invalid meta.properties", async (t) => {
     const dataDir = scratchDirectory(t);
     writeFileSync(join(dataDir, "meta.properties"), "version=99\n");
     assert.match(await refusal({ dataDir }), /meta\.properties cannot be used: /);
   });
 
-  it("an unknown key, with the one it may have been", async () => {
+  it("reports an unknown key, and suggests the closest one", async () => {
     assert.equal(
       await refusal({ config: { "num.partition": 3 } }),
       "unknown configuration num.partition; did you mean num.partitions?",
     );
   });
 
-  it("a value that will not do", async () => {
+  it("reports an invalid value", async () => {
     assert.match(await refusal({ config: { "num.partitions": "many" } }), /many.*num\.partitions/);
     assert.match(await refusal({ config: { "log.retention.ms": 0 } }), /log\.retention\.ms/);
   });
 
-  it("and the next start finds nothing in its way", async (t) => {
+  it("leaves nothing behind that blocks the next start", async (t) => {
     const dataDir = scratchDirectory(t);
     await using other = await Gofka.start(quiet);
     await refusal({ dataDir, port: other.port });

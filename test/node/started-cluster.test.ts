@@ -1,4 +1,4 @@
-// A cluster started by a program: nodes that can be killed, paused and started again, none of which
+// A cluster started by a program. Its nodes can be killed, paused and restarted, and none of them
 // outlives the program.
 
 import { strict as assert } from "node:assert";
@@ -12,7 +12,7 @@ import { runProgram } from "../support/node-process.ts";
 import { scratchDirectory } from "../support/scratch.ts";
 
 describe("a cluster started by a program", () => {
-  it("loses the node that leads, gets it back, and is gone at the block's end", async () => {
+  it("survives killing and restarting its leader, and cleans up when disposed", async () => {
     let directory: string;
     {
       await using cluster = await Gofka.startCluster({
@@ -41,12 +41,12 @@ describe("a cluster started by a program", () => {
       const third = await cluster.controller();
       assert.notEqual(third.nodeId, next.nodeId);
       next.resume();
-      await until("all have everything", async () => {
+      await until("all nodes have caught up", async () => {
         const view = await cluster.describe();
         return view !== undefined && view.members.every(({ lag }) => lag === 0);
       });
       using client = new TestClient(next.bootstrapServers);
-      await until("the paused one has heard of the topic", async () => {
+      await until("the paused node knows the topic", async () => {
         const { topics } = await client.metadata(["without-the-first"]);
         return topics[0]?.errorCode === 0;
       });
@@ -54,7 +54,7 @@ describe("a cluster started by a program", () => {
     assert.equal(existsSync(directory), false);
   });
 
-  it("comes back on the same ports and disks when it has a directory", async (t) => {
+  it("restarts with the same ports and data if it has a directory", async (t) => {
     const dataDir = join(scratchDirectory(t), "kept");
     let bootstrapServers: string;
     {
@@ -74,7 +74,7 @@ describe("a cluster started by a program", () => {
     assert.equal(topics[0]!.partitions.length, 2);
   });
 
-  it("says what is wrong with a setting, and leaves nothing behind", async (t) => {
+  it("reports an invalid setting and leaves nothing behind", async (t) => {
     const dataDir = join(scratchDirectory(t), "refused");
     const config = { "num.partitions": "many" };
     await assert.rejects(Gofka.startCluster({ nodes: 1, dataDir, config }), {
@@ -87,7 +87,7 @@ describe("a cluster started by a program", () => {
     });
   });
 
-  it("ends with a program that is killed, also the node that is paused", async (t) => {
+  it("exits when its program is killed, including a paused node", async (t) => {
     const dataDir = join(scratchDirectory(t), "orphans");
     const parent = runProgram(t, [join(import.meta.dirname, "parent-program.ts"), dataDir]);
     await parent.heard(/one runs and one is paused/);

@@ -1,5 +1,5 @@
-// The time that a stop may take is shared by its parts: what one of them does not need the next one has,
-// so that a node of many partitions can close them all.
+// The shutdown steps share one time budget. Time that a step doesn't use passes to the next, so a
+// node with many partitions can close them all.
 
 import assert from "node:assert/strict";
 import { test } from "node:test";
@@ -15,8 +15,8 @@ const PARTS = ["leaveCluster", "drainFrontDoor", "drainBroker", "closeMetadata",
 type Stopped = { readonly isClean: boolean | undefined; readonly given: Record<string, number> };
 
 /**
- * A node of one worker whose answers take as long as they are said to; what each part may take. `left`: what
- * the worker says of its logs, turn by turn.
+ * Stops a node with one worker whose steps take `takesMs`, and returns the time that each step was
+ * given. `left` is the number of logs that are still open after each round.
  */
 function stopped(
   takesMs: Readonly<Record<string, number>>,
@@ -52,11 +52,11 @@ function stopped(
     return { close: (done) => done() };
   };
   const connect: Sockets["connect"] = (_to, events) => {
-    clock.soon(() => events.closed(failure("ECONNREFUSED", "nobody is there")));
+    clock.soon(() => events.closed(failure("ECONNREFUSED", "unexpected call")));
   };
   const hold: NodeSockets["hold"] = (_options, done) =>
     clock.soon(() => done(success({ canShare: false, release: () => {} })));
-  const machineName = () => assert.fail("nobody is told it");
+  const machineName = () => assert.fail("unexpected notification");
   const sockets: NodeSockets = { listen, connect, hold, machineName };
   const resolved = resolveBrokerSettings({});
   assert.ok("settings" in resolved);
@@ -79,11 +79,11 @@ function stopped(
     node.stop(WITHIN_MS, (clean) => (isClean = clean));
   });
   clock.advance(10 * WITHIN_MS);
-  assert.deepEqual(turns, [], "it asked for fewer turns");
+  assert.deepEqual(turns, [], "expected more rounds");
   return { isClean, given };
 }
 
-test("parts that need no time leave theirs to those that follow", () => {
+test("fast steps pass their unused time to later steps", () => {
   assert.deepEqual(stopped({}), {
     isClean: true,
     given: {
@@ -96,7 +96,7 @@ test("parts that need no time leave theirs to those that follow", () => {
   });
 });
 
-test("parts that need all of theirs leave the others what is promised to them", () => {
+test("slow steps leave later steps their guaranteed time", () => {
   const takesMs = {
     leaveCluster: 1_200,
     drainFrontDoor: 400,
@@ -115,7 +115,7 @@ test("parts that need all of theirs leave the others what is promised to them", 
   });
 });
 
-test("logs get one turn after another while fewer are left each time, and the rest its time all the same", () => {
+test("closing logs gets more rounds while it makes progress, and later steps keep their time", () => {
   const takesMs = { leaveCluster: 1_200, drainFrontDoor: 400, drainBroker: 1_600 };
   const { isClean, given } = stopped(takesMs, [9_000, 6_000, 3_000, 0]);
   assert.equal(isClean, true);
@@ -123,7 +123,7 @@ test("logs get one turn after another while fewer are left each time, and the re
   assert.deepEqual([drainBroker, closeMetadata, markClean], [1_600, 400, 800]);
 });
 
-test("logs that get nowhere are left as they are: the stop is not clean", () => {
+test("the stop is unclean if closing logs makes no progress", () => {
   const { isClean, given } = stopped({ drainBroker: 1_600 }, [9_000, 9_000]);
   assert.equal(isClean, false);
   assert.equal(given["markClean"], undefined);

@@ -1,4 +1,4 @@
-// A node whose clients come by TLS: who they are, and what becomes of them when its files are replaced.
+// A TLS listener: client identities, and what happens when its files are replaced.
 
 import { strict as assert } from "node:assert";
 import { X509Certificate } from "node:crypto";
@@ -28,7 +28,7 @@ const standardAuthorizer = {
   "authorizer.class.name": "org.apache.kafka.metadata.authorizer.StandardAuthorizer",
 };
 
-/** What the node shows to who connects now. */
+/** Returns the serial number of the certificate that a new connection gets. */
 function shownSerial(port: number): Promise<string> {
   return new Promise((resolve, reject) => {
     const socket = connect({ host: "127.0.0.1", port, rejectUnauthorized: false }, () => {
@@ -40,7 +40,7 @@ function shownSerial(port: number): Promise<string> {
 }
 
 describe("a listener with TLS", () => {
-  it("takes records, and tells clients to come by it", async (t) => {
+  it("accepts records and advertises itself to clients", async (t) => {
     const authority = await Authority.create(scratchDirectory(t));
     await using node = await Gofka.start({
       config: settingsOf(authority, await authority.sign("node")),
@@ -59,7 +59,7 @@ describe("a listener with TLS", () => {
     );
   });
 
-  it("knows users by their certificates", async (t) => {
+  it("identifies users by their certificates", async (t) => {
     const authority = await Authority.create(scratchDirectory(t));
     const config = {
       ...settingsOf(authority, await authority.sign("node")),
@@ -81,7 +81,7 @@ describe("a listener with TLS", () => {
     await once(nobody, "close");
   });
 
-  it("uses replaced files for new connections, and keeps the old ones where they are no good", async (t) => {
+  it("uses replaced files for new connections, and keeps the old ones if they are invalid", async (t) => {
     const directory = scratchDirectory(t);
     const authority = await Authority.create(directory);
     const file = await authority.sign("node");
@@ -104,7 +104,7 @@ describe("a listener with TLS", () => {
     await authority.sign("node");
     await node.heard(/new connections use the replaced keys/);
     const second = new X509Certificate(readFileSync(file)).serialNumber;
-    await until("every worker shows the new one", async () => {
+    await until("every worker presents the new certificate", async () => {
       const callers = Array.from({ length: 12 }, () => shownSerial(port));
       return (await Promise.all(callers)).every((serial) => serial === second);
     });
@@ -112,7 +112,7 @@ describe("a listener with TLS", () => {
 
     writeFileSync(file, "no certificate");
     await node.heard(
-      /contains no key nor certificates.*"msg":"replaced keys or certificates cannot be used/,
+      /contains no key or certificate.*"msg":"replaced keys or certificates cannot be used/,
     );
     assert.equal(await shownSerial(port), second);
     await authority.sign("another", {}, "node.pem");
@@ -121,13 +121,16 @@ describe("a listener with TLS", () => {
     await node.heard(/ENOENT/);
     assert.equal(await shownSerial(port), second);
     await authority.sign("node");
-    await until("the next one is shown", async () => (await shownSerial(port)) !== second);
+    await until(
+      "the next certificate is presented",
+      async () => (await shownSerial(port)) !== second,
+    );
   });
 
   const refused: readonly [string, (authority: Authority) => Record<string, string>, RegExp][] = [
-    ["a file that is not there", (a) => settingsOf(a, "/nowhere/node.pem"), /listener SSL: ENOENT/],
+    ["a missing file", (a) => settingsOf(a, "/nowhere/node.pem"), /listener SSL: ENOENT/],
     [
-      "the key of another",
+      "another certificate's key",
       (a) => {
         const text = { "ssl.keystore.certificate.chain": "", "ssl.keystore.key": "" };
         return { ...settingsOf(a, a.file), ...text };
@@ -135,13 +138,13 @@ describe("a listener with TLS", () => {
       /there is no private key/,
     ],
     [
-      "a store that only Java reads",
+      "a JKS store",
       (a) => settingsOf(a, join(import.meta.dirname, "../net/certificates/keytool-trust.jks")),
       /JKS store.*: keytool -importkeystore -srckeystore \S+\.jks -destkeystore \S+\.p12 -deststoretype PKCS12/,
     ],
   ];
   for (const [what, settings, line] of refused) {
-    it(`does not begin with ${what}`, async (t: TestContext) => {
+    it(`refuses to start with ${what}`, async (t: TestContext) => {
       const authority = await Authority.create(scratchDirectory(t));
       const config = settings(authority);
       await assert.rejects(Gofka.start({ config }), { name: "StartRefused", message: line });

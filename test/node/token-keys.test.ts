@@ -1,4 +1,4 @@
-// Keys that sign tokens, published by a server that may be late, silent, or ahead of the node.
+// Token signing keys from a server that is late, unresponsive, or has newer keys than the node.
 
 import { strict as assert } from "node:assert";
 import { once } from "node:events";
@@ -13,7 +13,7 @@ import { TokenIssuer } from "../support/token-issuer.ts";
 
 const RETRY_MAX_MS = 400;
 
-/** Answers with `jwks` when there is one; `asked` times so far. */
+/** A key server that responds with `jwks` once it's set. `asked` counts the requests. */
 async function publisher(t: TestContext) {
   const state = { jwks: "", isSilent: false, asked: 0 };
   const unanswered: ServerResponse[] = [];
@@ -46,8 +46,8 @@ function startNode(url: string): Promise<Gofka> {
 const clientOf = (node: Gofka, token: () => string): TestClient =>
   new TestClient(node.bootstrapServers, { credentials: { mechanism: "OAUTHBEARER", token } });
 
-describe("keys that sign tokens", () => {
-  it("do not hold up a start, and the first client waits for them", async (t) => {
+describe("token signing keys", () => {
+  it("don't delay startup, and the first client waits for them", async (t) => {
     const issuer = new TokenIssuer();
     const { state, url } = await publisher(t);
     await using node = await startNode(url);
@@ -57,14 +57,14 @@ describe("keys that sign tokens", () => {
     await told;
   });
 
-  it("may never come", async (t) => {
+  it("aren't required for the node to start", async (t) => {
     const { state, url } = await publisher(t);
     state.isSilent = true;
     await using node = await startNode(url);
     assert.ok(node.bootstrapServers !== "");
   });
 
-  it("are fetched at once for a token of another one, and not for each that anybody makes up", async (t) => {
+  it("are refreshed immediately for an unknown key, but not for every forged token", async (t) => {
     const [first, second] = [new TokenIssuer("first"), new TokenIssuer("second")];
     const { state, url } = await publisher(t);
     state.jwks = first.jwks;
@@ -82,7 +82,7 @@ describe("keys that sign tokens", () => {
 
     state.jwks = second.jwks;
     using late = clientOf(node, () => second.token());
-    await until("the new key counts, long before the next hour", () =>
+    await until("the new key is accepted before the hourly refresh", () =>
       late.metadata().then(
         () => true,
         () => false,

@@ -1,5 +1,5 @@
-// Kafka's side of the oracle: fetches its jars with Maven, compiles the programs in java/ and runs
-// them. Both are kept, git-ignored, until a source is newer.
+// Kafka's side of the oracle: fetches its jars with Maven, and compiles and runs the programs in
+// java/. The jars and classes are git-ignored, and are rebuilt when a source changes.
 
 import { spawnSync } from "node:child_process";
 import { closeSync, existsSync, openSync, readdirSync, statSync } from "node:fs";
@@ -33,10 +33,10 @@ export function prepare(): void {
   must("javac", ["-Xlint:all", "-d", classes, "-cp", join(library, "*"), ...files]);
 }
 
-/** How the program ends when something differs; an exception ends it with 1. */
+/** Exit code for a difference. An exception exits with 1. */
 const DIFFERS = 2;
 
-/** Runs the program between two files; answers whether nothing differs. */
+/** Runs the program with files as its input and output. Returns true if nothing differs. */
 export function runJava(args: readonly string[], from: string, to: string): boolean {
   const [input, output] = [openSync(from, "r"), openSync(to, "w")];
   const classPath = [join(library, "*"), classes].join(delimiter);

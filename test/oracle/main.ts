@@ -1,9 +1,9 @@
-// The whole oracle: Kafka's own classes write random instances of every message at every version and
-// record batches in every codec, `gofka wire verify` holds our codec against them, and Kafka's classes
-// read back what our codec wrote.
+// Runs the oracle. Kafka's classes write random instances of every message at every version, and
+// record batches in every codec. `gofka wire verify` checks our codec against them, and Kafka's
+// classes read back what our codec wrote.
 //
-//   npm run oracle -- [--per 20] [--batches 100] [--seed 1]     says how many differ
-//   npm run oracle -- --sample                                  writes anew what `npm test` checks
+//   npm run oracle -- [--per 20] [--batches 100] [--seed 1]     counts the differences
+//   npm run oracle -- --sample                                  regenerates the sample for `npm test`
 
 import { spawnSync } from "node:child_process";
 import { closeSync, createReadStream, mkdtempSync, openSync, readFileSync, rmSync } from "node:fs";
@@ -34,7 +34,9 @@ function isMessage(line: string): boolean {
 
 // ---------------------------------------------------------------- the sample
 
-/** Small enough to be checked in: one instance of each kind (java/Instances.java), no large batch. */
+/**
+ * Small enough to check in: one instance of each kind (java/Instances.java), and no large batches.
+ */
 const sample = { seed: "1", per: "5", batches: "36", batchCharactersMax: 30_000 };
 
 function writeSample(): void {
@@ -77,17 +79,17 @@ class Lines {
   }
 }
 
-/** What Kafka wrote, apart by what the tables name, and what we made of it. */
+/** Kafka's output, split by table row, and our re-encoding of it. */
 type Written = {
   readonly pairs: ReadonlySet<string>;
   readonly messages: Lines;
   readonly batches: readonly Lines[];
   readonly ours: Lines;
-  /** Lines that our codec would not write; Kafka has nothing to read then. */
+  /** Number of lines that our codec couldn't write, and that Kafka therefore can't read back. */
   readonly refused: number;
 };
 
-/** Node's readline would also part them at U+2028, which a string of JSON may hold. */
+/** Node's readline would also split at U+2028, which a JSON string can contain. */
 async function* linesOf(path: string): AsyncGenerator<string> {
   let rest = "";
   for await (const chunk of createReadStream(path, { encoding: "utf8", highWaterMark: 2 ** 20 })) {
@@ -127,7 +129,7 @@ async function sortLines(from: string): Promise<Written> {
   return { pairs, messages, batches, ours, refused };
 }
 
-/** Runs `gofka wire verify` over a file; answers how many lines differ. */
+/** Runs `gofka wire verify` on a file and returns the number of lines that differ. */
 function verify({ path, count }: Lines): number {
   const input = openSync(path, "r");
   const main = join(here, "../../src/main.ts");
@@ -139,7 +141,7 @@ function verify({ path, count }: Lines): number {
   closeSync(input);
   const lines = stdout.trimEnd().split("\n");
   const [, verified, differ] = /^verified (\d+), differ (\d+)$/.exec(lines.at(-1) ?? "") ?? [];
-  if (Number(verified) !== count) throw new Error(`verified not all ${count} lines: ${stdout}`);
+  if (Number(verified) !== count) throw new Error(`did not verify all ${count} lines: ${stdout}`);
   for (const line of lines.slice(0, -1)) console.log(line);
   return Number(differ);
 }

@@ -1,6 +1,6 @@
-// Logs of batches that no producer of today would send and that a log may hold all the same: every field at
-// its ends, gaps between offsets, nothing but headers, markers, bits that mean nothing yet. All checksums are
-// right. Kafka says what they are worth (odd-logs.ts).
+// Batches that no current producer would send, but that a log can contain: extreme values in every
+// field, offset gaps, empty batches, markers and unused attribute bits. All checksums are valid.
+// odd-logs.ts records how Kafka treats them.
 
 import type { Prng } from "../../src/base/prng.ts";
 import { batchFromJson } from "../../protocol/src/kafka/json/batch.ts";
@@ -12,13 +12,13 @@ const SAFE = 2n ** 53n;
 const NOW_MS = 1_700_000_000_000n;
 const NOW_NS = NOW_MS * 1_000_000n;
 
-/** Where something may go wrong, and around it. */
+/** Boundary values and their neighbors. */
 export const times: readonly bigint[] = [
   ...[MIN, MIN + 1n, -SAFE - 1n, -SAFE, -2n, -1n, 0n, 1n],
   ...[NOW_MS, NOW_MS + 1n, NOW_NS, NOW_NS + 1n, SAFE - 1n, SAFE, SAFE + 1n, MAX - 1n, MAX],
 ];
 const producerIds = [-1n, -1n, -1n, 0n, 7n, SAFE + 1n, MAX, -2n, MIN];
-/** Of transactions, which keep to themselves. */
+/** A producer id that only transactions use. */
 const TRANSACTIONAL_ID = 1_000n;
 const bytesOf = (text: string) => Buffer.from(text).toString("base64");
 const headerKeys = ["", "h", "\u{1F980}", "\0", "h"];
@@ -37,7 +37,7 @@ export type OddBatch = { readonly bytes: Uint8Array; readonly nextOffset: number
 const near = (prng: Prng): bigint => NOW_MS + BigInt(prng.below(100_000));
 const wrapped = (value: bigint): bigint => BigInt.asIntN(64, value);
 
-/** Whole batches in a row; about half of their times are ordinary ones. */
+/** Returns consecutive batches. About half of their timestamps are ordinary. */
 export function oddBatches(prng: Prng, count: number): OddBatch[] {
   const made: OddBatch[] = [];
   let offset = 0;
@@ -56,7 +56,7 @@ function oddBatch(prng: Prng, baseOffset: number): OddBatch {
   const lastDelta = (records.at(-1)?.offsetDelta ?? 0) + (prng.chance(0.1) ? prng.below(9) : 0);
   const told = records.map(({ timestampDelta }) => wrapped(baseTimestamp + timestampDelta));
   const largest = told.reduce((most, each) => (each > most ? each : most), -1n);
-  // 0x08 LogAppendTime, 0x40 a delete horizon; those above mean nothing yet.
+  // 0x08 is LogAppendTime, and 0x40 is the delete horizon. Higher bits are unused.
   const bits = prng.chance(0.3) ? prng.pick([0x08, 0x40, 0x80, 0x0100, 0x4000]) : 0;
   const codec = records.length === 0 ? 0 : prng.pick([0, 0, 1, 2, 3, 4]);
   return built({
@@ -89,7 +89,9 @@ function oddRecords(prng: Prng, baseTimestamp: bigint): OddRecord[] {
   });
 }
 
-/** The end of a transaction: version and type, then version and the coordinator's epoch. */
+/**
+ * A transaction marker. The key is version and type. The value is version and coordinator epoch.
+ */
 function marker(prng: Prng, baseOffset: number): OddBatch {
   const key = Buffer.from([0, 0, 0, prng.below(2)]).toString("base64");
   const value = Buffer.from([0, 0, 0, 0, 0, 5]).toString("base64");

@@ -1,5 +1,5 @@
-// What Kafka makes of odd logs (odd-batches.ts): it recovers them, as after a crash, and is asked for offsets by
-// time. With --sample the logs and its answers are written for test/storage/odd-logs.test.ts.
+// Has Kafka recover unusual logs (odd-batches.ts) as after a crash, and queries it for offsets by
+// timestamp. --sample saves the logs and responses for test/storage/odd-logs.test.ts.
 //
 //   node test/oracle/odd-logs.ts [--seed N] [--logs 60] [--sample]      (needs Java and Maven's artifacts)
 
@@ -55,7 +55,7 @@ function drawSegments(index: number): Segment[] {
   });
 }
 
-/** Answered once the partition has its leader. */
+/** Retries until the partition has a leader. */
 async function ask(connection: RawConnection, index: number, timestamp: bigint): Promise<string[]> {
   for (let attempts = 0; ; attempts++) {
     const { errorCode, offset, timestamp: found } = await askOnce(connection, index, timestamp);
@@ -100,7 +100,7 @@ for (const [index, segments] of logs.entries()) {
     writeFileSync(join(partition, fileName(baseOffset)), bytes);
   }
 }
-// So that it reads them all.
+// Force Kafka to recover every log.
 for (const name of readdirSync(data)) {
   if (name.endsWith("-checkpoint") || name === ".kafka_cleanshutdown") rmSync(join(data, name));
 }

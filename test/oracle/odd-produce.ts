@@ -1,5 +1,6 @@
-// Sends odd batches (odd-batches.ts) to Kafka and to a node, to topics with and without bounds for timestamps:
-// both are to take the same ones, refuse the others with the same error, and store the same bytes.
+// Sends unusual batches (odd-batches.ts) to Kafka and to Gofka, using topics with and without
+// timestamp limits. Both must accept the same batches, return the same errors, and store the same
+// bytes.
 //
 //   node test/oracle/odd-produce.ts [--seed N] [--batches 400]      (needs Java and Maven's artifacts)
 
@@ -37,12 +38,15 @@ const topics = {
   },
 };
 
-/** Ids beyond 2^53 are refused here on purpose; transactions are another matter. */
+/** Gofka deliberately rejects producer ids above 2^53. Transactions aren't compared here. */
 function isComparable(batch: Uint8Array): boolean {
   return Number.isSafeInteger(producerIdOf(batch)) && !isTransactional(batch);
 }
 
-/** Epochs of leaders are each broker's own; with LogAppendTime so are times and checksums. */
+/**
+ * Masks what differs between brokers: leader epochs and, with LogAppendTime, timestamps and
+ * checksums.
+ */
 function comparable(batches: Uint8Array, isStamped: boolean): string[] {
   const shown: string[] = [];
   for (let at = 0; at < batches.byteLength;) {

@@ -1,5 +1,5 @@
-// Lines for Kafka to read: what our codec makes of the oracle's lines, and instances drawn from our own
-// declarations, so that a field which only we have, or have elsewhere, comes to light.
+// Input for Kafka to read: the oracle's lines re-encoded by our codec, and instances generated from
+// our own declarations. The latter reveal extra or misplaced fields.
 
 import fc from "fast-check";
 import { Prng } from "../../src/base/prng.ts";
@@ -29,7 +29,7 @@ const hexOf = (bytes: Uint8Array) => Buffer.from(bytes).toString("hex");
 
 const codecs = new Map<string, JsonCodec>();
 
-/** Making one costs more than using it. */
+/** Cached, because creating a codec costs more than using it. */
 function jsonCodecOf(message: Message<Shape>, version: number): JsonCodec {
   const key = `${message.name} ${version}`;
   let codec = codecs.get(key);
@@ -43,10 +43,10 @@ function encoded(message: Message<Shape>, version: number, value: Record<string,
   return hexOf(writer.finish());
 }
 
-/** The oracle's line with our bytes for its JSON; or for its own bytes, which hold more than that. */
+/** Re-encodes a line with our codec: from its JSON, or from its bytes if they have unknown tags. */
 export function withOurBytes(text: string, line: Line): string {
   const hex = line.message === undefined ? hexOf(batchFromJson(line.json)) : messageHex(line);
-  // The JSON stays in its own characters: -0.0 is parsed as such, but would be printed as 0.
+  // Keep the original JSON text, because -0.0 would be printed as 0.
   return `${text.slice(0, text.lastIndexOf('"hex":'))}"hex":"${hex}"}`;
 }
 
@@ -61,7 +61,7 @@ function messageHex({ message: name = "", version = 0, unknownTags, json, hex }:
 
 export const pairOf = (message: string, version: number): string => `${message} v${version}`;
 
-/** `count` of each of these pairs, drawn from the declarations. */
+/** Generates `count` instances of each message and version from our declarations. */
 export function* drawnMessages(
   pairs: ReadonlySet<string>,
   count: number,
@@ -91,7 +91,7 @@ export function codecOf({ json }: Line): number {
   return (json as { attributes: number }).attributes & 7;
 }
 
-/** `count` batches in each codec, as a producer or a node of ours builds them. */
+/** Generates `count` batches per codec with our own batch builder. */
 export function* drawnBatches(count: number, seed: number): Generator<string> {
   const prng = new Prng(seed);
   for (const compression of codecNames) {
@@ -122,7 +122,7 @@ function drawnRecord(prng: Prng): RecordDraft {
   return { key: maybe(40), value: maybe(prng.chance(0.02) ? 90_000 : 300), headers, timestampMs };
 }
 
-/** Half of it repeats, so that codecs have something to do. */
+/** Half of the bytes repeat, so the data is compressible. */
 function drawnBytes(prng: Prng, lengthMax: number): Uint8Array {
   const drawn = prng.bytes(prng.below(lengthMax));
   return drawn.map((byte, at) => (at % 8 < 5 ? 97 + (at % 8) : byte));

@@ -1,4 +1,4 @@
-// What `npm run release` changes in the repository.
+// The changes that `npm run release` makes to the repository.
 
 import { strict as assert } from "node:assert";
 import { execFileSync } from "node:child_process";
@@ -20,11 +20,11 @@ import { scratchDirectory } from "../support/scratch.ts";
 const root = join(import.meta.dirname, "../..");
 
 describe("the version of a release", () => {
-  it("stands alike in all its places", () => {
+  it("is the same in every file", () => {
     assert.deepEqual(placesWithout(root, currentVersion(root)), []);
   });
 
-  it("is changed in all of them, and nowhere else", (test) => {
+  it("is updated in every file, without other changes", (test) => {
     const copy = mkdtempSync(join(tmpdir(), "gofka-places-"));
     test.after(() => rmSync(copy, { recursive: true }));
     const files = [...new Set(places.map(({ file }) => file))];
@@ -48,7 +48,7 @@ describe("the version of a release", () => {
     }
   });
 
-  it("comes after the one before", () => {
+  it("must be greater than the previous one", () => {
     for (const next of ["0.1.10", "0.2.0", "1.0.0"]) {
       assert.equal(versionProblem(next, "0.1.9"), undefined);
     }
@@ -62,7 +62,7 @@ describe("the version of a release", () => {
 });
 
 describe("the version of a build between releases", () => {
-  it("differs for each commit and change, and stands in the npm and Python packages", (test) => {
+  it("differs for each commit and change, and appears in the npm and Python packages", (test) => {
     const [clone, copy] = [scratchDirectory(test), scratchDirectory(test)];
     for (const { file } of places) cpSync(join(root, file), join(clone, file));
     setVersion(clone, currentVersion(root), "1.2.9");
@@ -94,14 +94,14 @@ describe("the version of a build between releases", () => {
 });
 
 describe("the changelog of a release", () => {
-  it("gives what was unreleased the version and its day", () => {
+  it("moves the unreleased entries under the version and date", () => {
     const before = "# Changelog\n\n## Unreleased\n\n- New.\n\n## 1.0.0\n\n- Old.\n";
     const after =
       "# Changelog\n\n## Unreleased\n\n## 1.1.0 (2027-01-02)\n\n- New.\n\n## 1.0.0\n\n- Old.\n";
     assert.equal(closeSection(before, "1.1.0", "2027-01-02"), after);
   });
 
-  it("is no release where nothing was changed", () => {
+  it("must have unreleased entries", () => {
     assert.equal(closeSection("## Unreleased\n\n## 1.0.0\n\n- Old.\n", "1.1.0", ""), undefined);
     assert.equal(closeSection("## 1.0.0\n\n- Old.\n", "1.1.0", ""), undefined);
   });

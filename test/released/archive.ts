@@ -1,4 +1,4 @@
-// Sample directories of released versions as small archives.
+// Packs and unpacks the sample directories of released versions.
 
 import { strict as assert } from "node:assert";
 import { spawnSync } from "node:child_process";
@@ -11,7 +11,7 @@ function tar(...words: readonly string[]): void {
   assert.equal(status, 0, stderr);
 }
 
-/** Leaves out `spare-room`: 64 KiB of noise that a node writes anew. */
+/** Omits `spare-room`, 64 KiB of random bytes that a node recreates. */
 export function pack(name: string, folder: string): void {
   const owner = ["--owner=0", "--group=0", "--numeric-owner"];
   const options = ["--sort=name", ...owner, "--mtime=@0", "--exclude=spare-room"];

@@ -1,5 +1,5 @@
-// Contents of the three-node samples. make-cluster.ts writes them with a version's own nodes; the test reads them with
-// today's. Uses kafkajs, which finds the leader of each partition.
+// Contents of the three-node samples. make-cluster.ts writes them with a released version, and the
+// test reads them with the current one. Uses kafkajs, which finds each partition's leader.
 
 import { join } from "node:path";
 import { readFileSync, writeFileSync } from "node:fs";
@@ -19,13 +19,13 @@ const configEntries = [
 export const clusterConfig = {
   "offsets.topic.num.partitions": 3,
   "group.initial.rebalance.delay.ms": 0,
-  // Commits are as old as the sample, and are to be there all the same.
+  // The committed offsets are as old as the sample, and must not expire.
   "offsets.retention.minutes": 2_000_000,
 };
 
 function clientOf(bootstrapServers: string): Kafka {
   const brokers = bootstrapServers.split(",");
-  // Enough for nodes that elect their leaders on a busy machine.
+  // Enough retries for leader elections on a busy machine.
   return new Kafka({ brokers, logLevel: logLevel.NOTHING, retry: { retries: 20 } });
 }
 
@@ -54,7 +54,7 @@ export async function fillCluster(bootstrapServers: string): Promise<void> {
   await admin.disconnect();
 }
 
-/** Everything that a client can see of it, as JSON has it. */
+/** Returns everything that a client can see, as JSON. */
 export async function lookAtCluster(bootstrapServers: string): Promise<unknown> {
   const kafka = clientOf(bootstrapServers);
   const admin = kafka.admin();
@@ -103,7 +103,7 @@ async function readAll(kafka: Kafka): Promise<readonly string[]> {
 
 type Plan = { readonly nodes: { port: number; controllerPort: number }[] };
 
-/** The sample's own ports may be taken by now. */
+/** The sample's original ports may be in use. */
 export async function moveToFreePorts(folder: string): Promise<void> {
   const file = join(folder, "cluster.json");
   const plan = JSON.parse(readFileSync(file, "utf8")) as Plan;

@@ -1,4 +1,4 @@
-// Whatever could be typed after `gofka` when it was released is read as it was.
+// Every command line that a released version accepted is still parsed the same way.
 
 import { strict as assert } from "node:assert";
 import { describe, it } from "node:test";
@@ -7,12 +7,12 @@ import { lossesBetween } from "./offers.ts";
 import { recorded, recordedText, root } from "./recorded.ts";
 import { describeVerbs } from "./verbs.ts";
 
-/** Names of what is read that are others inside of today's version. */
+/** Fields of the parsed result that have been renamed internally. */
 const renamed: Readonly<Record<string, string>> = { hosts: "workers" };
 
 type Parsed = Readonly<Record<string, unknown>>;
 
-/** Today's answer under the names that were used then, without what has been added since. */
+/** Converts the current result to the old field names, and drops fields that were added since. */
 function asThen(then: Parsed, now: Parsed): Parsed {
   const entries = Object.keys(then).map((name) => {
     const today = renamed[name];
@@ -37,7 +37,7 @@ for (const [version, lines] of recorded("commands.jsonl")) {
 }
 
 for (const [version, text] of recordedText("verbs.jsonl")) {
-  it(`commands of ${version} take and give what they did`, async () => {
+  it(`commands of ${version} keep their options and output fields`, async () => {
     assert.deepEqual(lossesBetween(text, await describeVerbs(root)), []);
   });
 }

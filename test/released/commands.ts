@@ -1,4 +1,5 @@
-// Command lines with each option of `gofka start`, `cluster` and `wire` in every form, and a version's parsers for them.
+// Command lines that cover every form of each option of `gofka start`, `cluster` and `wire`, and a
+// loader for a version's parsers.
 
 import { join } from "node:path";
 import type * as Start from "../../src/cli/arguments.ts";
@@ -57,7 +58,7 @@ const wire: readonly Words[] = [
   ["verify"],
 ];
 
-/** A version takes those that it knows. */
+/** Each version accepts only some of these. */
 export const cases: readonly Words[] = [
   [],
   ["--help"],
@@ -70,7 +71,7 @@ export const cases: readonly Words[] = [
   ["wire", "--help"],
 ];
 
-/** `root`: where that version's sources are. */
+/** `root` is that version's checkout. */
 export async function parsersOf(root: string): Promise<(words: Words) => unknown> {
   const load = async (file: string): Promise<unknown> => await import(join(root, "src/cli", file));
   const node = (await load("arguments.ts")) as typeof Start;

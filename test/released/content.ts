@@ -1,4 +1,5 @@
-// Contents of the one-node samples. make.ts writes them with a version's own node; the test reads them with today's.
+// Contents of the one-node samples. make.ts writes them with a released version, and the test reads
+// them with the current one.
 
 import { strict as assert } from "node:assert";
 import { commit, committed } from "../../bench/groups/commits.ts";
@@ -21,7 +22,7 @@ const TIME_MS = Date.UTC(2026, 0, 1);
 const groups = ["first-group", "second-group"];
 const forever = { "retention.ms": "-1" };
 
-/** Batches that the client of an idempotent producer may send again. */
+/** Number of batches that an idempotent producer may resend. */
 const RESENT = 5;
 const BATCHES = 9;
 
@@ -45,7 +46,7 @@ async function put(client: TestClient, topic: string, index: number, batch: Uint
   assert.equal(await client.produceRaw(topic, index, batch), "NONE");
 }
 
-/** Lets everybody in, and ACLs be written. */
+/** Enables ACLs, and makes anonymous clients super users. */
 export const authorizer = {
   "authorizer.class.name": "org.apache.kafka.metadata.authorizer.StandardAuthorizer",
   "super.users": "User:ANONYMOUS",
@@ -60,7 +61,7 @@ const rule = {
   permissionType: AclPermissionTypes.ALLOW,
 };
 
-/** ACLs, users, quotas and transactions, which nodes have since format 3. */
+/** Adds ACLs, users, quotas and transactions, which exist since format 3. */
 async function fillNewer(client: TestClient, bootstrap: string): Promise<void> {
   const kafka = new Kafka({ brokers: bootstrap });
   await using admin = kafka.admin();
@@ -123,7 +124,7 @@ export async function fill(client: TestClient, bootstrap: string): Promise<void>
   await fillNewer(client, bootstrap);
 }
 
-/** Every one is known: nothing is written a second time. */
+/** Resends the last batches. All must be recognized as duplicates. */
 export async function sendAgain(client: TestClient): Promise<void> {
   const end = await client.listOffset("resent", 0, -1);
   for (let index = BATCHES - RESENT; index < BATCHES; index++) {
@@ -139,7 +140,7 @@ function shown({ offset, timestamp, key, value, headers }: RecordView) {
   return [offset, timestamp, textOf(key), textOf(value), ...told];
 }
 
-/** Everything that a client can see, as JSON has it. */
+/** Returns everything that a client can see, as JSON. */
 export async function look(client: TestClient, bootstrap: string): Promise<unknown> {
   const metadata = await client.metadata();
   const topics: unknown[] = [];
@@ -158,7 +159,7 @@ export async function look(client: TestClient, bootstrap: string): Promise<unkno
       const start = await client.listOffset(name!, index, -2);
       const end = await client.listOffset(name!, index, -1);
       const records = await client.records(name!, index);
-      // Compaction may have begun by now, or not.
+      // Compaction may or may not have run yet.
       const latest = new Map(records.map((record) => [textOf(record.key), record]));
       const kept = name === "compacted" ? [...latest.values()] : records;
       told.push({ start, end, records: kept.map(shown) });

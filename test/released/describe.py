@@ -1,4 +1,4 @@
-"""What the Python client offers: a line of JSON for each public name, method, option and flag.
+"""Prints a line of JSON for each public name, method, option and flag of the Python client.
 
     python3 describe.py /path/to/clients/python/src
 """
@@ -34,14 +34,14 @@ def tell(name, **what):
 
 
 def re_exported(module):
-    """Names that the module imports for others: `X as X`, as type checkers read it."""
+    """Returns the names that the module re-exports with `X as X`."""
     tree = ast.parse(inspect.getsource(module))
     imports = [node for node in ast.walk(tree) if isinstance(node, ast.ImportFrom)]
     return {each.asname for node in imports for each in node.names if each.asname == each.name}
 
 
 def names_of(module):
-    """What is defined here, for others, or in another public module."""
+    """Returns the names that the module defines, re-exports, or imports from a public module."""
     listed = set(getattr(module, "__all__", ())) | re_exported(module)
     for name in sorted({*dir(module), *listed}):
         value = getattr(module, name, None)
@@ -55,7 +55,9 @@ def names_of(module):
 
 
 def parameters_of(function):
-    """As they are written: `topic`, `key=None`, `*topics`, `*` before those that are only for keywords."""
+    """Returns the parameters as written: `topic`, `key=None`, `*topics`, and `*` before
+    keyword-only ones.
+    """
     shown = []
     for each in inspect.signature(function).parameters.values():
         if each.name == "self":
@@ -63,7 +65,7 @@ def parameters_of(function):
         if each.kind is each.KEYWORD_ONLY and not any(word.startswith("*") for word in shown):
             shown.append("*")
         text = str(each.replace(annotation=each.empty))
-        # Objects are shown otherwise by other versions of Python.
+        # An object's repr varies between Python versions.
         shown.append(text if "<" not in text else f"{each.name}=...")
     return shown
 
@@ -73,7 +75,7 @@ def is_ours(kind):
 
 
 def members_of(kind):
-    """Without those that Python itself gives to tuples, numbers and the like."""
+    """Omits members inherited from built-in types such as tuple and int."""
     ours = [each for each in kind.__mro__ if is_ours(each)]
     names = {name for each in ours for name in {*vars(each), *getattr(each, "__annotations__", ())}}
     slots = {name for each in ours for name in vars(each).get("__slots__", ())}

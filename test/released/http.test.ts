@@ -1,4 +1,5 @@
-// Scrapers, load balancers and consoles made for a released version find its routes, fields and metrics.
+// Scrapers, load balancers and consoles built for a released version still find its routes, fields
+// and metrics.
 
 import { strict as assert } from "node:assert";
 import { before, describe, it } from "node:test";
@@ -14,6 +15,6 @@ describe("the HTTP port", () => {
   });
 
   for (const [version, text] of recordedText("http.jsonl")) {
-    it(`answers as in ${version}`, () => assert.deepEqual(lossesBetween(text, today), []));
+    it(`is compatible with ${version}`, () => assert.deepEqual(lossesBetween(text, today), []));
   }
 });

@@ -1,5 +1,5 @@
-// HTTP routes of a version: status and content type of each answer, names of JSON fields, and metrics with their types
-// and labels.
+// Describes a version's HTTP routes: status, content type, JSON fields, and metrics with their
+// types and labels.
 
 import { once } from "node:events";
 import { request } from "node:http";
@@ -36,7 +36,7 @@ export async function describeHttp({ Gofka }: typeof Library): Promise<string> {
   return (await Promise.all(routes)).map((each) => `${JSON.stringify(each)}\n`).join("");
 }
 
-/** A topic with records and settings, and a group that has read them. */
+/** Creates a topic with records and settings, and a group that has read them. */
 async function use(port: number): Promise<void> {
   const client = clientOf([port]);
   await client.createTopic({ name: "orders", partitions: 2, configs: { "retention.ms": "-1" } });
@@ -56,7 +56,7 @@ async function answerTo(port: number, [method, path, headers = {}]: Question): P
   const given = Object.entries(headers).map((each) => ` ${each.join(": ")}`);
   const found = { status: answer.statusCode, type, encoding, allow };
   const offer = { name: [method, " ", path, ...given].join(""), kind: "route", ...found };
-  // The same names whatever the headers are.
+  // Request headers don't change the field names.
   if (given.length > 0 || text === "") return offer;
   const names = type?.startsWith("application/json")
     ? fieldsIn(JSON.parse(text), "")
@@ -64,7 +64,7 @@ async function answerTo(port: number, [method, path, headers = {}]: Question): P
   return { ...offer, names: [...new Set(names)] };
 }
 
-/** Such as `events[].atMs`. */
+/** Returns field paths such as `events[].atMs`. */
 function fieldsIn(value: unknown, path: string): readonly string[] {
   if (Array.isArray(value)) return value.flatMap((each) => fieldsIn(each, `${path}[]`));
   if (typeof value !== "object" || value === null) return [];
@@ -74,7 +74,7 @@ function fieldsIn(value: unknown, path: string): readonly string[] {
   });
 }
 
-/** Such as `gauge kafka_log_log_size{partition,topic}`. */
+/** Returns descriptions such as `gauge kafka_log_log_size{partition,topic}`. */
 function metricsIn(text: string): readonly string[] {
   const { types, samples } = parseMetrics(text);
   const typeOf = (series: string): string | undefined =>

@@ -1,5 +1,5 @@
-// Clients that do not stop while nodes do: one record after another to each partition, with acks=all, and a group
-// that reads them. What they count is what an upgrade is held to.
+// Continuous load for upgrade tests: one record at a time to each partition with acks=all, and a
+// group that reads them. The tests check the cluster against these counts.
 
 import { Client } from "../../clients/node/src/promises.ts";
 import { tcpSockets } from "../../src/net/sockets.ts";
@@ -18,11 +18,11 @@ export function clientOf(ports: readonly number[]): Client {
 }
 
 const GROUP = "readers";
-/** Both as good as never: what a node that is started anew holds up is waited for. */
+/** Retry almost indefinitely, to ride out node restarts. */
 const patience = { attemptsMax: 10_000, lingerMs: 10 };
 
 export class Load {
-  /** Records of each partition; the values are 0, 1, 2, ... */
+  /** Acknowledged records per partition. The values are 0, 1, 2, ... */
   readonly acked: number[];
   readonly read = new Set<string>();
   readonly #topic: string;
@@ -39,7 +39,7 @@ export class Load {
     this.#readers = clientOf(ports);
     const writers = this.acked.map((_, partition) => this.#write(partition));
     this.#running = Promise.all([...writers, this.#readOn()]);
-    // Heard of when it is waited for.
+    // The error surfaces when the promise is awaited.
     this.#running.catch(() => {});
   }
 
@@ -56,7 +56,7 @@ export class Load {
     const options = { groupId: GROUP, offsetReset: "earliest", autoCommitIntervalMs: 100 } as const;
     const consumer = this.#readers.groupConsumer(options);
     consumer.subscribe([this.#topic]);
-    // Records count as read, and are committed, when the next ones are asked for.
+    // Records are marked as read, and committed, at the next poll.
     let hasMore = false;
     while (this.#isReading || hasMore) {
       const records = await consumer.poll(100);
@@ -72,7 +72,7 @@ export class Load {
     return this.acked.reduce((sum, count) => sum + count, 0);
   }
 
-  /** Resolves when every partition has taken records since. */
+  /** Resolves once every partition has accepted new records. */
   async goesOn(): Promise<void> {
     const before = [...this.acked];
     await until("every partition takes records", () =>
@@ -80,7 +80,7 @@ export class Load {
     );
   }
 
-  /** Ends when the group has read all that was acknowledged. */
+  /** Resolves once the group has read every acknowledged record. */
   async stop(): Promise<void> {
     this.#isWriting = false;
     await until("the group has read everything", () => this.read.size === this.ackedInAll);
@@ -88,7 +88,7 @@ export class Load {
     await this.#running;
   }
 
-  /** Gives up requests that are still in flight. */
+  /** Abandons requests that are still in flight. */
   close(): void {
     this.#isWriting = false;
     this.#isReading = false;

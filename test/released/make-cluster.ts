@@ -1,4 +1,4 @@
-// Makes a sample of what three nodes of a version write (README.md).
+// Records the data that three nodes of a version write (see README.md).
 //
 //   node test/released/make-cluster.ts cluster-N /path/to/that/version
 
@@ -17,7 +17,7 @@ const { Gofka } = (await import(join(resolve(path), "src/library/index.ts"))) as
 const dataDir = mkdtempSync(join(tmpdir(), "released-"));
 const cluster = await Gofka.startCluster({ dataDir, config: clusterConfig });
 await fillCluster(cluster.bootstrapServers);
-// The other nodes begin a new term, and this one has to catch up.
+// The other nodes start a new term, and this one has to catch up.
 const leader = await cluster.controller();
 await leader.kill();
 await cluster.controller();

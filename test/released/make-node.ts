@@ -1,4 +1,5 @@
-// Keeps a version's node as one small file, so that tests can run it beside today's (README.md).
+// Saves a version's node as one small file, so tests can run it next to the current one (see
+// README.md).
 //
 //   node test/released/make-node.ts node-N /path/to/that/version
 
@@ -10,7 +11,7 @@ import { build } from "esbuild";
 const [name, path] = process.argv.slice(2);
 if (name === undefined || path === undefined) throw new Error("make-node.ts NAME VERSION");
 
-/** `gofka start` alone, as that version's `src/main.ts` has it. */
+/** The `gofka start` part of that version's `src/main.ts`. */
 const contents = `
   import { begin } from "./src/cli/begin.ts";
   import { runCommand } from "./src/cli/command.ts";

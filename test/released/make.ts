@@ -1,4 +1,4 @@
-// Makes a sample of what a version of Gofka writes (README.md).
+// Records the data that a version of Gofka writes (see README.md).
 //
 //   node test/released/make.ts format-N /path/to/that/version/src/main.ts
 
@@ -32,7 +32,7 @@ const client = new TestClient(bootstrap);
 await fill(client, bootstrap);
 const expected = await look(client, bootstrap);
 client.close();
-// Every byte is written by now; what a kill leaves is what is there.
+// All writes are done, so this copy matches what a kill would leave.
 cpSync(data, join(scratch, "killed"), { recursive: true });
 node.signal("SIGTERM");
 await node.ended();

@@ -1,6 +1,7 @@
-// Compares two versions by what they offer: a line of JSON for each command, HTTP route or name of the Python client.
+// Compares the interfaces of two versions, given as a line of JSON per command, HTTP route or
+// Python name.
 
-/** A name of the Python client, a command or a route. */
+/** A Python name, a command or a route. */
 export type Offer = {
   readonly name: string;
   readonly kind: string;
@@ -23,19 +24,19 @@ function offersIn(lines: string): ReadonlyMap<string, Offer> {
   return new Map(offers.map((line) => JSON.parse(line) as Offer).map((each) => [each.name, each]));
 }
 
-/** Undefined if everything that worked with `then` works with `now`. */
+/** Returns undefined if `now` is backward compatible with `then`. */
 function lossOf(then: Offer, now: Offer | undefined): string | undefined {
   if (now === undefined) return "is gone";
   for (const [what, value] of Object.entries(then)) {
     if (what === "name" || what === "parameters") continue;
-    // A class may have moved: what it has is looked at where it is described.
+    // A class may have moved. Its members are compared where it's described.
     if (what === "of" || (what === "kind" && value === "alias")) continue;
     const today = now[what];
     if (Array.isArray(value) && Array.isArray(today)) {
       const lost = value.filter((each) => !today.includes(each));
       if (lost.length > 0) return `${what}: ${lost.join(", ")} is gone`;
     } else if (value !== today && now.kind !== "alias") {
-      return `${what} was ${String(value)} and is ${String(today)}`;
+      return `${what} was ${String(value)} and is now ${String(today)}`;
     }
   }
   return lostCall(then.parameters ?? [], now.parameters ?? then.parameters ?? []);
@@ -55,18 +56,18 @@ function read(parameters: readonly string[]): ReadonlyMap<string, Parameter> {
   return new Map(named);
 }
 
-/** A call that was right and is wrong. */
+/** Describes a call that used to be valid and no longer is. */
 function lostCall(then: readonly string[], now: readonly string[]): string | undefined {
   const [before, after] = [read(then), read(now)];
   for (const [name, parameter] of before) {
     if (name === "*") continue;
     const today = after.get(name);
-    if (today === undefined) return `takes no ${name}`;
+    if (today === undefined) return `no longer accepts ${name}`;
     if (today.text !== parameter.text && !isNowOptional(parameter, today)) {
-      return `took ${parameter.text} and takes ${today.text}`;
+      return `changed ${parameter.text} to ${today.text}`;
     }
     if (!parameter.byName && (today.byName || today.at !== parameter.at)) {
-      return `has ${name} at another place`;
+      return `has ${name} at a different position`;
     }
   }
   const needed = [...after].find(

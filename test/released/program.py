@@ -1,4 +1,4 @@
-"""A program as it was written for the first version: every option, and what most programs call, by name.
+"""A program written for the first version. It uses every option and the most common calls.
 
     python3 program.py HOST:PORT
 """

@@ -1,5 +1,5 @@
-// A program as it was written for the first version. Every export, option and member of it occurs here
-// (programs.test.ts sees to that), and it runs.
+// A runnable program written for the first version. It uses every export, option and member of that
+// version, which programs.test.ts verifies.
 
 import { mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -29,7 +29,7 @@ const dataDir = mkdtempSync(join(tmpdir(), "gofka-released-"));
 const levels = ["trace", "debug", "info", "warn", "error", "fatal", "silent"] as const;
 
 function check(condition: boolean, what: string): void {
-  if (!condition) throw new Error(`${what} is not as it was`);
+  if (!condition) throw new Error(`${what} has changed`);
 }
 
 function shownSummary({ groupId, state, protocolType, groupType }: GroupSummary): string {
@@ -68,7 +68,7 @@ function shownReport(report: GroupReport): string {
   ].join("\n");
 }
 
-/** Resolves when it has read; whoever called it disconnects it. */
+/** Resolves after reading. The caller disconnects the consumer. */
 async function readInGroup({ bootstrapServers }: Gofka): Promise<Consumer> {
   const kafka = new Kafka({ brokers: [bootstrapServers], logLevel: logLevel.NOTHING });
   const producer = kafka.producer();

@@ -1,5 +1,5 @@
-// TypeScript programs that were written against a released package compile against today's and run; what the
-// package and the repository had for people to name is there under the same names.
+// TypeScript programs written for a released version still compile and run, and the files that
+// users refer to by path still exist.
 
 import { strict as assert } from "node:assert";
 import { existsSync, readFileSync } from "node:fs";
@@ -9,13 +9,9 @@ import { Project } from "../support/installed-package.ts";
 import { modules, recorded, recordedText, root } from "./recorded.ts";
 import { compareTypes } from "./type-comparison.ts";
 
-/** Types that were wrong, as they were and as they are, and why. */
+/** Types that were corrected on purpose: the old form, the new form, and the reason. */
 const corrected: readonly (readonly [was: string, is: string, why: string])[] = [
-  [
-    "readonly lag: number;",
-    "readonly lag: number | null;",
-    "a group's lag was said to be 0 while it was not known",
-  ],
+  ["readonly lag: number;", "readonly lag: number | null;", "an unknown lag was reported as 0"],
 ];
 
 let project: Project;
@@ -27,7 +23,7 @@ after(() => project.remove());
 
 const nodenext = { module: "nodenext", moduleResolution: "nodenext" };
 
-/** As people write it, who have the package installed. */
+/** The program with the imports that a user would write. */
 const program = readFileSync(join(import.meta.dirname, "program.ts"), "utf8")
   .replaceAll("../../src/library/index.ts", "gofka")
   .replaceAll("../../src/library/testing.ts", "gofka/testing");
@@ -62,7 +58,7 @@ for (const [version, lines] of recorded("exports.txt")) {
 }
 
 for (const [version, text] of recordedText("types.txt").slice(0, 1)) {
-  it(`the program below has all names of ${version}`, () => {
+  it(`the sample program uses all names of ${version}`, () => {
     const exported = text.replaceAll(/^type [^]*?;\n(?=\S)/gm, "");
     const member = /^(?:export (?:declare )?(?:type|class)| +(?:readonly |static |get )?) ?(\w+)/gm;
     const names = [...exported.matchAll(member)];
@@ -71,7 +67,7 @@ for (const [version, text] of recordedText("types.txt").slice(0, 1)) {
   });
 }
 
-describe("a program of the first version", () => {
+describe("a program written for the first version", () => {
   before(() => project.write("program.mts", program));
 
   it("compiles", () => {
@@ -91,7 +87,7 @@ describe("a program of the first version", () => {
 describe("the command", () => {
   const command = ["node_modules/gofka/dist/main.js", "--version"];
 
-  it("keeps compiled code where the environment says", () => {
+  it("caches compiled code in the directory that the environment names", () => {
     for (const [name, folder] of [
       ["XDG_CACHE_HOME", "caches/gofka"],
       ["NODE_COMPILE_CACHE", "compiled"],
@@ -107,7 +103,7 @@ describe("the command", () => {
 });
 
 for (const [version, paths] of recorded("paths.txt")) {
-  it(`what ${version} had to be named by path is there`, () => {
+  it(`the documented paths of ${version} still exist`, () => {
     const installed = join(project.folder, "node_modules/gofka");
     const absent = paths.filter(
       (path) => !existsSync(join(path.startsWith("dist/") ? installed : root, path)),

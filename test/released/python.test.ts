@@ -1,4 +1,4 @@
-// Python programs that were written against a released version find every name, argument, option and flag.
+// Python programs written for a released version still find every name, argument, option and flag.
 
 import { strict as assert } from "node:assert";
 import { spawnSync } from "node:child_process";
@@ -12,12 +12,11 @@ import { recordedText, root } from "./recorded.ts";
 
 const sources = join(root, "clients/python/src");
 const isNewEnough = "import sys; sys.exit(sys.version_info < (3, 9))";
-const skip =
-  spawnSync("python3", ["-c", isNewEnough]).status !== 0 && "there is no python3 of at least 3.9";
+const skip = spawnSync("python3", ["-c", isNewEnough]).status !== 0 && "needs Python 3.9 or later";
 
 for (const [version, text] of recordedText("python.jsonl")) {
   describe(`the Python client of ${version}`, { skip }, () => {
-    it("has nothing that today's has not", () => {
+    it("is fully supported by the current client", () => {
       assert.deepEqual(lossesBetween(text, describePython(sources)), []);
     });
   });

@@ -3,7 +3,7 @@
 import { spawnSync } from "node:child_process";
 import { join } from "node:path";
 
-/** Needs python3 of at least 3.9 and nothing else. `sources`: the folder that holds `gofka`. */
+/** Needs only Python 3.9 or later. `sources` is the folder that contains `gofka`. */
 export function describePython(sources: string): string {
   const words = ["-B", join(import.meta.dirname, "describe.py"), sources];
   const { status, stdout, stderr } = spawnSync("python3", words, { encoding: "utf8" });

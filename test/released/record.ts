@@ -1,4 +1,4 @@
-// Records what a version of Gofka offers to programs and people (README.md):
+// Records the public interface of a version of Gofka (see README.md).
 //
 //   node test/released/record.ts programs-N /path/to/that/version
 
@@ -33,7 +33,7 @@ if (name === undefined || path === undefined) throw new Error("record.ts NAME VE
 const root = resolve(path);
 const folder = join(import.meta.dirname, name);
 
-/** Members that aren't for programs. */
+/** Members that aren't public. */
 const internals: readonly RegExp[] = [
   /^ *\/\*\*[^]*?\*\/\n/gm,
   /^ +(?:private|#private)\b.*\n/gm,
@@ -44,7 +44,7 @@ const internals: readonly RegExp[] = [
   /^ +readonly (?:nodes|stores|globalStores|repartitionTopics|sourceChangelogs|copartitioned|merged): (?:Map|GlobalStore|\(readonly string).*\n/gm,
 ];
 
-/** Types of each module of the package. */
+/** Returns the types of each module in the package. */
 function types(): Readonly<Record<string, string>> {
   const compiled = mkdtempSync(join(tmpdir(), "released-types-"));
   const words = ["-p", join(root, "tsconfig.build.json"), "--outDir", compiled];
@@ -54,7 +54,7 @@ function types(): Readonly<Record<string, string>> {
     const declarations = join(compiled, `${module.split("/")[1] ?? "index"}.d.ts`);
     const gathered = gatherDeclarations(declarations);
     const shown = internals.reduce((text, internal) => text.replaceAll(internal, ""), gathered);
-    // Once more, without what only the internals needed.
+    // Gather again, to drop the types that only internal members needed.
     writeFileSync(declarations, shown);
     return [file, gatherDeclarations(declarations).replaceAll("    ", "  ")];
   });
@@ -62,7 +62,7 @@ function types(): Readonly<Record<string, string>> {
   return Object.fromEntries(texts);
 }
 
-/** By Kafka's verdicts: what is nonsense there was taken here, too, by some versions. */
+/** Values that Kafka rejects. Some versions of Gofka accepted them by mistake. */
 const refusedByKafka = new Set(
   ["starts.tsv", "changes.tsv"]
     .flatMap((file) => readRows(join(import.meta.dirname, "../config/kafka", file)))
@@ -70,13 +70,13 @@ const refusedByKafka = new Set(
     .map(({ level, name: key, value }) => [level, key, value].join("\t")),
 );
 
-/** Texts that nobody would find by trying. */
+/** Valid values that the generic candidates don't cover. */
 const special: Readonly<Record<string, string>> = {
   "advertised.listeners": "PLAINTEXT://127.0.0.1:9092",
   "gofka.cluster.id": "4L6g3nShT-eMCtK--X86sw",
   "inter.broker.listener.name": "PLAINTEXT",
 };
-/** Keys that have no definition of their own: of one listener, passed on, or without effect. */
+/** Keys without their own definition: per-listener, passed through, or ignored. */
 const undefinedKeys: readonly (readonly [key: string, text: string])[] = [
   ["config.providers.env.class", "org.apache.kafka.common.config.provider.EnvVarConfigProvider"],
   ["inter.broker.protocol.version", "3.6"],
@@ -89,7 +89,7 @@ const undefinedKeys: readonly (readonly [key: string, text: string])[] = [
 ];
 const TEXTS_MAX = 3;
 
-/** The default and others: the first that are taken, and the last. */
+/** Returns the default, and the first and last accepted candidates. */
 function textsOf(
   definition: ConfigDefinition,
   level: Level,
@@ -111,7 +111,7 @@ async function settings(): Promise<string> {
       const verdict = judge(setting);
       return "value" in verdict ? verdict.value : undefined;
     } catch {
-      // That version ended when it was given this.
+      // That version crashed on this value.
       return undefined;
     }
   };
@@ -158,13 +158,13 @@ function paths(): string {
   return [...new Set([...made, "src/main.ts", ...deploy])].map((path) => `${path}\n`).join("");
 }
 
-/** People have copies of these, with addresses of their own. */
+/** Users have their own copies of these files. */
 function copySettingsFiles(): void {
   const files = readdirSync(join(root, "deploy")).filter((file) => file.endsWith(".properties"));
   for (const file of files) cpSync(join(root, "deploy", file), join(folder, file));
 }
 
-/** Lines that no earlier version has: today's code is held against those anyway. */
+/** Writes only the lines that no earlier version has, since those are already tested. */
 function writeNew(file: string, text: string): void {
   const earlier = new Set(
     recorded(file).flatMap(([version, lines]) => (version === name ? [] : lines)),
@@ -173,7 +173,7 @@ function writeNew(file: string, text: string): void {
   writeFileSync(join(folder, file), lines.join("\n"));
 }
 
-/** Values that programs import, without types. */
+/** Lists the runtime exports of each module. */
 async function exportedValues(): Promise<string> {
   const sources = {
     gofka: "src/library/index.ts",

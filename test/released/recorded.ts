@@ -3,17 +3,17 @@
 import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 
-/** Where today's version is. */
+/** Root of the current version. */
 export const root = join(import.meta.dirname, "../..");
 
-/** Files with a module's types, and the module. */
+/** Maps each file of recorded types to its module. */
 export const modules = {
   "types.txt": "gofka",
   "client-types.txt": "gofka/client",
   "streams-types.txt": "gofka/streams",
 } as const;
 
-/** Each version that has such a file, with its text. */
+/** Returns the file's text for each version that has it. */
 export function recordedText(file: string): readonly (readonly [version: string, text: string])[] {
   const versions = readdirSync(import.meta.dirname).filter((name) => name.startsWith("programs-"));
   return versions.flatMap((version) => {
@@ -22,7 +22,7 @@ export function recordedText(file: string): readonly (readonly [version: string,
   });
 }
 
-/** The same in lines. */
+/** Like `recordedText`, split into lines. */
 export function recorded(
   file: string,
 ): readonly (readonly [version: string, lines: readonly string[]])[] {

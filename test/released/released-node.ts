@@ -1,4 +1,5 @@
-// The node of a released version, as make-node.ts keeps it: started with the words that today's is started with.
+// A released version's node, as saved by make-node.ts. It takes the same arguments as the current
+// one.
 
 import { mkdirSync, readFileSync, symlinkSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
@@ -6,7 +7,7 @@ import { brotliDecompressSync } from "node:zlib";
 
 const root = join(import.meta.dirname, "../..");
 
-/** Puts it into the folder; gives the file that `node` is to run. */
+/** Unpacks the node into `folder` and returns the script to run. */
 export function unpackNode(name: string, folder: string): string {
   mkdirSync(folder);
   const manifest = {

@@ -1,5 +1,5 @@
-// Opens data of released versions, written by nodes that were killed or stopped, and finds every record, setting and
-// committed offset. Then stops the node and opens the data once more.
+// Opens data that released versions left after a kill or a clean stop, and checks every record,
+// setting and committed offset. Then restarts the node and checks again.
 
 import { strict as assert } from "node:assert";
 import { readdirSync, readFileSync } from "node:fs";
@@ -12,7 +12,7 @@ import { unpack } from "./archive.ts";
 import { clusterConfig, lookAtCluster, moveToFreePorts } from "./cluster-content.ts";
 import { authorizer, look, sendAgain } from "./content.ts";
 
-/** The sample keeps its committed offsets, however old they are. */
+/** Keeps the sample's committed offsets from expiring. */
 const config = {
   ...authorizer,
   "offsets.retention.minutes": 2_000_000,
@@ -30,7 +30,7 @@ function expectedOf(name: string): unknown {
 for (const name of formats) {
   describe(`data of ${name}`, () => {
     for (const end of ["killed", "stopped"]) {
-      it(`opens whole where the node was ${end}`, async (t) => {
+      it(`opens intact after the node was ${end}`, async (t) => {
         const scratch = scratchDirectory(t);
         unpack(name, scratch);
         for (let life = 0; life < 2; life++) {
@@ -46,7 +46,7 @@ for (const name of formats) {
 }
 
 for (const name of samples.filter((each) => each.startsWith("cluster-"))) {
-  it(`data of three nodes, ${name}, opens whole`, async (t) => {
+  it(`the three-node data of ${name} opens intact`, async (t) => {
     const dataDir = scratchDirectory(t);
     unpack(name, dataDir);
     await moveToFreePorts(dataDir);

@@ -1,4 +1,5 @@
-// Asks a version's own code which settings it accepts: of a broker at its start and while it runs, of topics and groups.
+// Uses a version's own code to check which broker, topic and group settings it accepts, at startup
+// and at runtime.
 
 import { join } from "node:path";
 import type * as Changes from "../../src/config/broker-changes.ts";
@@ -15,7 +16,7 @@ export type Setting = { readonly level: Level; readonly key: string; readonly te
 /** The parsed value as JSON, or the reason for a refusal. */
 export type Verdict = { readonly value: string } | { readonly problem: string };
 
-/** Enough for a node that others may join. */
+/** Minimal settings for a node that others can join. */
 export const usual = {
   "process.roles": "broker,controller",
   "node.id": "1",
@@ -25,7 +26,7 @@ export const usual = {
   "log.dirs": "/data",
 };
 
-/** `root`: where that version's sources are. */
+/** `root` is that version's checkout. */
 export async function judgeOf(root: string): Promise<(setting: Setting) => Verdict> {
   const load = async (file: string): Promise<unknown> =>
     await import(join(root, "src/config", file));
@@ -57,7 +58,7 @@ export async function judgeOf(root: string): Promise<(setting: Setting) => Verdi
     const problem = problemOf(setting);
     if (problem !== undefined) return { problem };
     const definition = definitionOf(setting);
-    // Taken without being read: it belongs to a family of keys that is passed on, or has no effect.
+    // Accepted without parsing: the key is passed through or has no effect.
     if (definition === undefined) return { value: "" };
     const checked = values.parseConfigValue(definition, setting.text);
     return "problem" in checked ? checked : { value: JSON.stringify(checked.value) };

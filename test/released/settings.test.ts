@@ -1,4 +1,5 @@
-// Accepts every setting that a released version accepted, with the same value, except those refused on purpose.
+// Every setting that a released version accepted still parses to the same value, except for those
+// rejected on purpose.
 
 import { strict as assert } from "node:assert";
 import { readdirSync, readFileSync } from "node:fs";
@@ -10,20 +11,20 @@ import type { Level, Setting } from "./settings-judge.ts";
 import { judgeOf } from "./settings-judge.ts";
 import { recorded, root } from "./recorded.ts";
 
-/** Settings that are refused on purpose, with the reason. */
+/** Settings that are rejected on purpose, with the reason. */
 const refused: readonly (readonly [key: RegExp, text: RegExp, why: string])[] = [
   [
     /^(alter\.config|create\.topic)\.policy\.class\.name$|^authorizer\.class\.name$/,
     /./,
-    "it guarded nothing",
+    "it was never enforced",
   ],
-  [/^client\.quota\.callback\.class$|^ssl\.engine\.factory\.class$/, /./, "it guarded nothing"],
-  [/^sasl\.server\.callback\.handler\.class$/, /./, "it guarded nothing"],
-  [/^cordoned\.log\.dirs$/, /./, "new partitions went there all the same"],
+  [/^client\.quota\.callback\.class$|^ssl\.engine\.factory\.class$/, /./, "it was never enforced"],
+  [/^sasl\.server\.callback\.handler\.class$/, /./, "it was never enforced"],
+  [/^cordoned\.log\.dirs$/, /./, "new partitions were placed there anyway"],
   [/\.class(\.name)?$/, /^$/, "no class has an empty name; Kafka refuses it"],
-  [/^max\.connections$|^max\.connection\.creation\.rate$/, /^0$/, "nobody could connect"],
-  [/^log\.flush\.interval\.ms$/, /^-/, "the node ended when a topic was opened"],
-  [/^listeners$/, /./, "a change had no effect while the node ran; it is taken at the start"],
+  [/^max\.connections$|^max\.connection\.creation\.rate$/, /^0$/, "no client could connect"],
+  [/^log\.flush\.interval\.ms$/, /^-/, "the node crashed when a topic was opened"],
+  [/^listeners$/, /./, "a change had no effect while the node ran; it is read at startup"],
 ];
 
 function reasonFor({ level, key, text }: Setting): string | undefined {
@@ -41,7 +42,7 @@ const judge = await judgeOf(root);
 for (const [version, lines] of recorded("settings.tsv")) {
   const files = readdirSync(join(import.meta.dirname, version));
   for (const file of files.filter((name) => name.endsWith(".properties"))) {
-    it(`deploy/${file} of ${version} is a file of settings as it was`, () => {
+    it(`deploy/${file} of ${version} is still a valid settings file`, () => {
       const parsed = parseProperties(
         readFileSync(join(import.meta.dirname, version, file), "utf8"),
       );
@@ -55,7 +56,7 @@ for (const [version, lines] of recorded("settings.tsv")) {
   describe(`settings of ${version}`, () => {
     for (const level of ["start", "broker", "all brokers", "topic", "group"]) {
       const ofLevel = settings.filter(({ setting }) => setting.level === level);
-      it(`are taken as they were: ${level}, ${ofLevel.length}`, () => {
+      it(`are still accepted: ${level}, ${ofLevel.length}`, () => {
         const differ = ofLevel.flatMap(({ setting, value }) => {
           const verdict = judge(setting);
           if ("value" in verdict && verdict.value === value) return [];

@@ -1,5 +1,5 @@
-// Writes a TypeScript program that compiles only if programs written against a module's recorded types still compile:
-// arguments that were accepted are accepted, and results have the members that they had.
+// Generates a TypeScript program that compiles only if a module is backward compatible with its
+// recorded types: it accepts the same arguments, and its results keep their members.
 
 const className = /^export declare class (\w+)(?:<([^>]*)>)?/gm;
 const valueName = /^export declare (?:function|const) (\w+)/gm;
@@ -20,7 +20,7 @@ export function compareTypes(
     .replaceAll(/^((?:export )?declare class \w+[^\n]*\{\n)([^]*?)^\}/gm, (_, head, body) => {
       return `${head}${withStrictMethods(body)}}`;
     })
-    // Everywhere else a class means today's: objects that programs pass to the module come from the module.
+    // Other references use the current class, because programs get their instances from the module.
     .replaceAll(/^export declare class (\w+)/gm, "export declare class Then$1");
   const lines = classes.flatMap(({ name, generics, isMade }) => [
     `export const take${name} = ${generics}(now: Now.${name}${generics}): Then.Then${name}${generics} => now;`,
@@ -52,8 +52,8 @@ export function compareTypes(
 }
 
 /**
- * Names of members at any depth that only `T` has. The compiler itself accepts an object with an option that is gone,
- * unless it is written where it is passed.
+ * Finds members, at any depth, that only `T` has. The compiler accepts a removed option unless it's
+ * in an object literal at the call site.
  */
 const lost = `
   type Same<T, N> = (<G>() => G extends T ? 1 : 2) extends <G>() => G extends N ? 1 : 2 ? true : false;
@@ -91,7 +91,7 @@ function anything(generics: string): string {
   return generics.replaceAll(/\w+/g, "unknown");
 }
 
-/** The compiler compares arguments of methods loosely, and those of properties strictly. */
+/** The compiler checks method parameters bivariantly, but function properties strictly. */
 function withStrictMethods(body: string): string {
   const kept: string[] = [];
   const methods = new Map<string, string[]>();

@@ -1,5 +1,6 @@
-// Three nodes of a released version are upgraded one after another while clients write and read. Nothing is lost or
-// duplicated, and until the last node is new, nothing is written that an old one would misread (ADR 0018).
+// Rolling upgrade of three released nodes while clients produce and consume. No record is lost or
+// duplicated. Until the last node is upgraded, nothing is written that an old node would misread
+// (ADR 0018).
 
 import { strict as assert } from "node:assert";
 import { join } from "node:path";
@@ -70,10 +71,10 @@ class Nodes {
       "log.dirs": join(this.#folder, `node-${nodeId}`),
       "offsets.topic.num.partitions": 3,
       "group.initial.rebalance.delay.ms": 0,
-      // A node that was away gets a snapshot.
+      // Forces a restarted node to fetch a snapshot.
       "metadata.log.max.record.bytes.between.snapshots": 500,
       "internal.metadata.log.segment.bytes": 1_000,
-      // The load is a super user's.
+      // The load runs as a super user.
       ...(release === "old" ? this.#oldSettings : authorizer),
     };
     const words = Object.entries(settings).flatMap(([key, value]) => ["--set", `${key}=${value}`]);
@@ -86,14 +87,14 @@ class Nodes {
     await this.#running[nodeId - 1]!.ready();
   }
 
-  /** In good order. */
+  /** Stops a node cleanly. */
   async stop(nodeId: number): Promise<void> {
     const node = this.#running[nodeId - 1]!;
     node.signal("SIGTERM");
     assert.deepEqual(await node.ended(), { code: 0, signal: null });
   }
 
-  /** `meanwhile` happens without it. */
+  /** Restarts a node with the given release, and runs `meanwhile` while it's down. */
   async replace(
     nodeId: number,
     release: "old" | "new",
@@ -107,7 +108,7 @@ class Nodes {
     await node.heard(/"msg":"(?=[^"]*snapshot)[^"]*installed/);
   }
 
-  /** Waits for a node that stops by itself with an error, and returns its log. */
+  /** Waits for a node to exit with an error, and returns its log. */
   async lastWords(nodeId: number): Promise<string> {
     const node = this.#running[nodeId - 1]!;
     const { code } = await node.ended();
@@ -126,7 +127,10 @@ const rule = {
   permissionType: 3,
 };
 
-/** Lets alice read the topic, or says why not; undefined: whoever was asked does not know the request. */
+/**
+ * Allows alice to read the topic. Returns the error code, or undefined if the node doesn't support
+ * the request.
+ */
 function allowAlice(client: Client): Promise<number | undefined> {
   return new Promise((resolve) => {
     client.cluster.callAny(acls, { creations: [rule] }, (answer) => {
@@ -135,7 +139,7 @@ function allowAlice(client: Client): Promise<number | undefined> {
   });
 }
 
-/** How many rules the node has of which somebody told it. */
+/** Returns the number of ACLs that a node reports. */
 function rulesAt(port: number): Promise<number> {
   const client = clientOf([port]);
   const api = { request: DescribeAclsRequest, response: DescribeAclsResponse };
@@ -160,7 +164,7 @@ async function levelIn(client: Client): Promise<number | undefined> {
   return features.find(({ name }) => name === "gofka.version")?.maxVersionLevel;
 }
 
-/** Every record of the topic, as a reader finds it who has no group. */
+/** Reads every record of the topic without a group. */
 async function valuesOf(client: Client, counts: readonly number[]): Promise<readonly string[][]> {
   const found: string[][] = counts.map(() => []);
   const ends = await Promise.all(counts.map((_, at) => client.offsetAt(topic, at, -1)));
@@ -182,7 +186,7 @@ async function createMore(client: Client, topics: string[]): Promise<void> {
   }
 }
 
-/** The cluster has every record, rule, topic, setting and committed offset. */
+/** Checks that the cluster has every record, ACL, topic, setting and committed offset. */
 async function checkAll(
   { ports }: Nodes,
   client: Client,
@@ -224,14 +228,15 @@ it("upgrades three nodes of 0.1.0 without losing anything", async (t) => {
     [2, "new"],
     [2, "old"],
     [2, "new"],
-    // It is sent the snapshot of a new node.
+    // This node receives a snapshot from an upgraded node.
     [3, "old"],
   ] as const) {
     await nodes.replace(nodeId, release, meanwhile);
     await load.goesOn();
     const replicated = client.createTopic({ name: "replicated", replicationFactor: 3 });
     await assert.rejects(replicated, ({ kind }: ClientError) => kind === "refused");
-    // By an old node, an old controller, or a new one that names the nodes to upgrade.
+    // Rejected by an old node, an old controller, or a new controller that lists the nodes to
+    // upgrade.
     assert.notEqual(await allowAlice(client), ErrorCode.NONE);
   }
   await nodes.replace(3, "new", meanwhile);
@@ -241,7 +246,7 @@ it("upgrades three nodes of 0.1.0 without losing anything", async (t) => {
   assert.equal(await allowAlice(client), ErrorCode.NONE);
   await load.stop();
 
-  // Too late: it ends before it can harm anything.
+  // It's too late to downgrade: the old node exits before it can do any harm.
   await nodes.stop(3);
   nodes.start(3, "old");
   assert.match(await nodes.lastWords(3), /topic upgrade-this-Gofka-now is not known/);
@@ -249,7 +254,7 @@ it("upgrades three nodes of 0.1.0 without losing anything", async (t) => {
   await nodes.ready(3);
 
   await checkAll(nodes, client, load, topics);
-  t.diagnostic(`acked ${load.ackedInAll}, read ${load.read.size}, lost 0, doubled 0`);
+  t.diagnostic(`acked ${load.ackedInAll}, read ${load.read.size}, lost 0, duplicated 0`);
 });
 
 it("upgrades three nodes with replicated topics without losing anything", async (t) => {

@@ -1,11 +1,12 @@
-// Words, options, environment variables and output fields of a version's commands.
+// Describes the arguments, options, environment variables and output fields of a version's
+// commands.
 
 import { join } from "node:path";
 import type * as GivenModule from "../../src/cli/frame/given.ts";
 import type { Fields, OptionSpec } from "../../src/cli/frame/verb.ts";
 import type * as Nouns from "../../src/cli/nouns.ts";
 
-/** Returns lines for offers.ts. `root`: where that version's sources are. */
+/** Returns lines for offers.ts. `root` is that version's checkout. */
 export async function describeVerbs(root: string): Promise<string> {
   const load = async (file: string): Promise<unknown> => await import(join(root, "src/cli", file));
   const { nouns, singles } = (await load("nouns.ts")) as typeof Nouns;
@@ -36,7 +37,7 @@ export async function describeVerbs(root: string): Promise<string> {
   return (await Promise.all(commands)).map((each) => `${JSON.stringify(each)}\n`).join("");
 }
 
-/** How many words the command accepts; of "any number" the first few. */
+/** Returns the accepted argument counts. For a variadic command, it returns the first few. */
 function wordCounts(takes = ""): readonly number[] {
   const words = takes.split(" ").filter(Boolean);
   const min = words.filter((word) => !word.startsWith("[")).length;
@@ -44,7 +45,7 @@ function wordCounts(takes = ""): readonly number[] {
   return Array.from({ length: max - min + 1 }, (_, at) => min + at);
 }
 
-/** `--topic VALUE ...`: it can be repeated. */
+/** `--topic VALUE ...` marks a repeatable option. */
 function formsOf(
   name: string | undefined,
   { value, among = [], isMany }: OptionSpec,

@@ -3,7 +3,7 @@ import { describe, it } from "node:test";
 import { BufferPool } from "../../src/base/buffer-pool.ts";
 
 describe("buffer pool", () => {
-  it("lend exactly the length that was asked for, wasting at most a quarter", () => {
+  it("returns exactly the requested length, wasting at most a quarter", () => {
     const buffers = new BufferPool(16 * 1024 * 1024);
     for (const length of [1, 1023, 65_537, 1_000_061, 104_857_600]) {
       const lent = buffers.take(length);
@@ -12,7 +12,7 @@ describe("buffer pool", () => {
     }
   });
 
-  it("lend again what was given back, its head overwritten", () => {
+  it("reuses a returned buffer after overwriting its first bytes", () => {
     const buffers = new BufferPool(16 * 1024 * 1024);
     const first = buffers.take(100_000).fill(7);
     buffers.giveBack(first.buffer);
@@ -22,20 +22,20 @@ describe("buffer pool", () => {
     assert.equal(buffers.keptBytes, 0);
   });
 
-  it("never lend one buffer twice", () => {
+  it("never hands out the same buffer twice", () => {
     const buffers = new BufferPool(16 * 1024 * 1024);
     buffers.giveBack(buffers.take(5_000).buffer);
     assert.notEqual(buffers.take(5_000).buffer, buffers.take(5_000).buffer);
   });
 
-  it("keep no more than their bound", () => {
+  it("keeps no more than its limit", () => {
     const buffers = new BufferPool(16 * 1024 * 1024);
     const lent = Array.from({ length: 40 }, () => buffers.take(1_000_000));
     for (const each of lent) buffers.giveBack(each.buffer);
     assert.ok(buffers.keptBytes <= 16 * 1024 * 1024, `${buffers.keptBytes}`);
   });
 
-  it("keep the sizes in use, and free at once what has no room", () => {
+  it("keeps the sizes in use and immediately frees the evicted ones", () => {
     const buffers = new BufferPool(1024 * 1024);
     const small = Array.from({ length: 16 }, () => buffers.take(64 * 1024));
     for (const { buffer } of small) buffers.giveBack(buffer);
@@ -53,7 +53,7 @@ describe("buffer pool", () => {
     assert.equal(buffers.keptBytes, 512 * 1024);
   });
 
-  it("lend a large one that is there rather than make another, the smallest that serves", () => {
+  it("reuses the smallest large buffer that fits instead of allocating", () => {
     const buffers = new BufferPool(64 * 1024 * 1024);
     const [larger, largest] = [8_000_000, 11_000_000].map((length) => buffers.take(length));
     for (const { buffer } of [largest!, larger!]) buffers.giveBack(buffer);
@@ -65,7 +65,7 @@ describe("buffer pool", () => {
     assert.equal(buffers.hasRoomFor(6_000_000), false);
   });
 
-  it("lend at most about twice what was asked for, however sizes alternate", () => {
+  it("hands out at most about twice the requested size when sizes alternate", () => {
     const buffers = new BufferPool(64 * 1024 * 1024);
     const held = Array.from({ length: 20 }, () => {
       buffers.giveBack(buffers.take(20_000_000).buffer);
@@ -75,7 +75,7 @@ describe("buffer pool", () => {
     assert.ok(heldBytes <= 20 * 1_200_000 * 2.5, `${heldBytes}`);
   });
 
-  it("keep less the more is lent, when another one has to be made", () => {
+  it("shrinks by the bytes in use when it has to allocate", () => {
     let lentBytes = 0;
     const buffers = new BufferPool(64 * 1024 * 1024, { lentBytes: () => lentBytes });
     const lent = Array.from({ length: 4 }, () => buffers.take(16 * 1024 * 1024));
@@ -86,19 +86,19 @@ describe("buffer pool", () => {
     assert.equal(buffers.keptBytes, 16 * 1024 * 1024);
   });
 
-  it("leave large ones to those who need much", () => {
+  it("doesn't use a large buffer for a small request", () => {
     const buffers = new BufferPool(64 * 1024 * 1024);
     buffers.giveBack(buffers.take(8_000_000).buffer);
     assert.equal(buffers.hasRoomFor(500_000), false);
     assert.ok(buffers.take(500_000).buffer.byteLength < 1_000_000);
   });
 
-  it("free what nobody has needed for a while, but for what is to stay", () => {
+  it("frees unused buffers down to the given minimum", () => {
     const buffers = new BufferPool(64 * 1024 * 1024);
     const lent = Array.from({ length: 8 }, () => buffers.take(4 * 1024 * 1024));
     for (const { buffer } of lent) buffers.giveBack(buffer);
     buffers.freeUnused(0);
-    assert.equal(buffers.keptBytes, 32 * 1024 * 1024, "they were in use just now");
+    assert.equal(buffers.keptBytes, 32 * 1024 * 1024, "recently used buffers are kept");
 
     const used = [buffers.take(4 * 1024 * 1024), buffers.take(4 * 1024 * 1024)];
     for (const { buffer } of used) buffers.giveBack(buffer);

@@ -6,7 +6,7 @@ import fc from "fast-check";
 import { crc32cOf } from "../../src/base/crc32c.ts";
 import { crc32c } from "../../src/codec/crc32c.ts";
 
-test("the check values of RFC 3720 B.4 and of the catalogue", () => {
+test("matches the check values of RFC 3720 B.4 and the CRC catalog", () => {
   assert.equal(crc32cOf(new TextEncoder().encode("123456789")), 0xe3069283);
   assert.equal(crc32cOf(new Uint8Array(32)), 0x8a9136aa);
   assert.equal(crc32cOf(new Uint8Array(32).fill(0xff)), 0x62a8ab43);
@@ -14,7 +14,7 @@ test("the check values of RFC 3720 B.4 and of the catalogue", () => {
   assert.equal(crc32cOf(new Uint8Array(0)), 0);
 });
 
-test("table and native code agree on any slice, whatever its size", () => {
+test("the table and the native code agree on slices of any size", () => {
   fc.assert(
     fc.property(fc.uint8Array({ maxLength: 2000 }), fc.nat(), fc.nat(), (bytes, a, b) => {
       const start = a % (bytes.length + 1);
@@ -24,7 +24,7 @@ test("table and native code agree on any slice, whatever its size", () => {
   );
 });
 
-test("a checksum goes on from a former one", () => {
+test("continues from an earlier checksum", () => {
   fc.assert(
     fc.property(fc.uint8Array({ maxLength: 100 }), fc.nat(), (bytes, a) => {
       const middle = a % (bytes.length + 1);

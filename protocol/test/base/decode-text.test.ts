@@ -9,14 +9,14 @@ function utf16be(text: string): Buffer {
   return Buffer.from(text, "utf16le").swap16();
 }
 
-describe("text files as they are saved", () => {
+describe("decodeText", () => {
   const cases: readonly (readonly [string, Uint8Array])[] = [
     ["UTF-8", Buffer.from(TEXT)],
     ["UTF-8 with a byte order mark", Buffer.from(`\uFEFF${TEXT}`)],
-    ["UTF-16 with its mark", Buffer.from(`\uFEFF${TEXT}`, "utf16le")],
-    ["UTF-16 the other way round", utf16be(`\uFEFF${TEXT}`)],
-    ["UTF-16 without a mark", Buffer.from(TEXT, "utf16le")],
-    ["UTF-16 the other way round without a mark", utf16be(TEXT)],
+    ["UTF-16LE with a byte order mark", Buffer.from(`\uFEFF${TEXT}`, "utf16le")],
+    ["UTF-16BE with a byte order mark", utf16be(`\uFEFF${TEXT}`)],
+    ["UTF-16LE without a byte order mark", Buffer.from(TEXT, "utf16le")],
+    ["UTF-16BE without a byte order mark", utf16be(TEXT)],
   ];
   for (const [what, bytes] of cases) {
     it(`reads ${what}`, () => {
@@ -24,7 +24,7 @@ describe("text files as they are saved", () => {
     });
   }
 
-  it("tells which lines are in an old code page, and reads the others as what they are", () => {
+  it("reports lines in a legacy code page and decodes the others as UTF-8", () => {
     const bytes = Buffer.concat([
       Buffer.from("a=é\r"),
       Buffer.from("b=ö\r\n", "latin1"),
@@ -34,11 +34,11 @@ describe("text files as they are saved", () => {
     assert.deepEqual(decodeText(bytes), { text: "a=é\rb=ö\r\nc=ü\nd=“", legacyLines: [2, 4] });
   });
 
-  it("answers something for whatever bytes there are", () => {
+  it("never throws, for any bytes", () => {
     fc.assert(fc.property(fc.uint8Array(), (bytes) => void decodeText(bytes)));
   });
 
-  it("gives back all text that is written as UTF-8", () => {
+  it("round-trips any UTF-8 text", () => {
     const property = fc.property(fc.string({ unit: "grapheme" }), (text) => {
       fc.pre(!text.includes("\0") && !text.startsWith("\uFEFF"));
       assert.equal(decodeText(Buffer.from(text)).text, text);

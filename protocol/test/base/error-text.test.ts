@@ -1,4 +1,4 @@
-// A connection that nobody takes says why, however many addresses the host has.
+// The message of a refused connection to a host with several addresses.
 
 import assert from "node:assert/strict";
 import { once } from "node:events";
@@ -7,7 +7,7 @@ import { connect, createServer } from "node:net";
 import { it } from "node:test";
 import { errorText } from "../../src/base/error-text.ts";
 
-it("each address of a host is told of", async () => {
+it("reports the error for each address of a host", async () => {
   const server = createServer().listen(0, "127.0.0.1");
   await once(server, "listening");
   const { port } = server.address() as AddressInfo;

@@ -16,7 +16,7 @@ const number = fc
   .map((parts) => parts.join(""));
 
 describe("parseExactJson", () => {
-  it("keeps the text of every number, wherever it stands", () => {
+  it("preserves the text of every number, in any position", () => {
     fc.assert(
       fc.property(number, (text) => {
         for (const whole of [text, `[${text}]`, `{"a":${text},"b":[0,${text}]}`]) {
@@ -28,14 +28,14 @@ describe("parseExactJson", () => {
     );
   });
 
-  it("returns ordinary numbers where they lose nothing", () => {
+  it("returns ordinary numbers if no precision is lost", () => {
     const text = '{"a":1.5,"b":[-7,9007199254740991],"c":"9007199254740993","d":9007199254740993}';
     const { a, b, c, d } = parseExactJson(text) as Record<string, unknown>;
     assert.deepEqual([a, b, c], [1.5, [-7, 9007199254740991], "9007199254740993"]);
     assert.ok(isRawNumber(d));
   });
 
-  it("lets the caller choose a form for the others", () => {
+  it("lets the caller convert inexact numbers", () => {
     const whole = (source: string, rounded: number) =>
       /^-?\d+$/.test(source) ? BigInt(source) : rounded;
     assert.deepEqual(parseExactJson("[9007199254740993,1.10]", whole), [9007199254740993n, 1.1]);

@@ -5,7 +5,7 @@ import { describe, it } from "node:test";
 import type { HashKey } from "../../src/base/half-sip-hash.ts";
 import { halfSipHash } from "../../src/base/half-sip-hash.ts";
 
-/** Of the inputs (), (0), (0, 1), ... under the key 00 01 02 ... 07. */
+/** Hashes of the inputs (), (0), (0, 1), ... with the key 00 01 02 ... 07. */
 const VECTORS = [
   "218d1f59b9b83cc8",
   "be552412f8387315",
@@ -25,13 +25,13 @@ function hashOf(bytes: Uint8Array, from = 0, to = bytes.length): string {
 }
 
 describe("HalfSipHash", () => {
-  it("gives what the reference gives", () => {
+  it("matches the reference vectors", () => {
     VECTORS.forEach((expected, length) => {
       assert.equal(hashOf(Uint8Array.from({ length }, (_, i) => i)), expected);
     });
   });
 
-  it("looks at nothing but the part it is told to", () => {
+  it("reads only the given range", () => {
     for (let length = 0; length < 20; length++) {
       const part = Uint8Array.from({ length }, (_, i) => i * 7);
       const whole = new Uint8Array(length + 11).fill(0xaa);

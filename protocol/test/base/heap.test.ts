@@ -5,7 +5,7 @@ import { test } from "node:test";
 import fc from "fast-check";
 import { MinHeap } from "../../src/base/heap.ts";
 
-test("values come out by key, and equal keys in the order they went in", () => {
+test("pops values by key, and equal keys in insertion order", () => {
   const steps = fc.array(fc.option(fc.nat(9), { nil: null }), { maxLength: 200 });
   fc.assert(
     fc.property(steps, (keysOrPops) => {
@@ -15,7 +15,7 @@ test("values come out by key, and equal keys in the order they went in", () => {
         if (key !== null) {
           heap.push(key, id);
           model.push({ key, id });
-          // A stable sort keeps the order of arrival among equals.
+          // A stable sort keeps equal keys in insertion order.
           model.sort((a, b) => a.key - b.key);
         } else {
           assert.equal(heap.peekKey(), model[0]?.key);
@@ -30,7 +30,7 @@ test("values come out by key, and equal keys in the order they went in", () => {
   );
 });
 
-test("clear empties it and it can be used again", () => {
+test("can be reused after clear", () => {
   const heap = new MinHeap<string>();
   heap.push(1, "a");
   heap.clear();

@@ -1,10 +1,10 @@
-// The hash is the one that Kafka Streams writes into the topics of foreign-key joins.
+// Kafka Streams writes this hash to the topics of foreign-key joins.
 
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { murmur3 } from "../../src/base/murmur3.ts";
 
-/** By length, as Kafka Streams 4.3.1 computes them. */
+/** Hashes from Kafka Streams 4.3.1, by input length. */
 const KNOWN = {
   0: "9d2764a018e329428c3cf3b035938518",
   3: "b02c9dcb0b188cb7261d276514956649",

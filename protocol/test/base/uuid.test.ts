@@ -13,7 +13,7 @@ describe("uuid", () => {
     assert.equal(uuidText(new Uint8Array(16)), ZERO_UUID);
   });
 
-  it("is read back as it was written", () => {
+  it("round-trips through its text form", () => {
     fc.assert(
       fc.property(fc.uint8Array({ minLength: 16, maxLength: 16 }), (bytes) => {
         const back = new Uint8Array(18);
@@ -23,7 +23,7 @@ describe("uuid", () => {
     );
   });
 
-  it("is refused when it is no such text", () => {
+  it("is rejected if the text is malformed", () => {
     const bad = ["", "A".repeat(21), "A".repeat(23), `${"A".repeat(21)}B`, `é${"A".repeat(21)}`];
     for (const text of [...bad, "AAAAAAAAAA+AAAAAAAAAAA", "AAAAAAAAAA=AAAAAAAAAAA"]) {
       assert.equal(writeUuid(new Uint8Array(16), 0, text), false, text);

@@ -12,7 +12,7 @@ import {
   writeVarlong,
 } from "../../src/base/varint.ts";
 
-/** The encoding, spelled out with BigInt. */
+/** A reference encoder that uses BigInt. */
 function model(value: number): number[] {
   const wide = BigInt(value);
   let raw = wide >= 0n ? wide * 2n : -wide * 2n - 1n;
@@ -35,7 +35,7 @@ const int64 = fc.oneof(
   fc.constantFrom(Number.MAX_SAFE_INTEGER, Number.MIN_SAFE_INTEGER),
 );
 
-test("a varint reads back, and its bytes and size are the model's", () => {
+test("a varint round-trips and matches the model", () => {
   fc.assert(
     fc.property(int32, (value) => {
       const bytes = new Uint8Array(8);
@@ -51,7 +51,7 @@ test("a varint reads back, and its bytes and size are the model's", () => {
   );
 });
 
-test("a varlong reads back, and its bytes and size are the model's", () => {
+test("a varlong round-trips and matches the model", () => {
   fc.assert(
     fc.property(int64, (value) => {
       const bytes = new Uint8Array(12);
@@ -66,7 +66,7 @@ test("a varlong reads back, and its bytes and size are the model's", () => {
   );
 });
 
-test("a varint cut anywhere is bad and moves to the end", () => {
+test("a truncated varint sets `bad` and skips to the end", () => {
   fc.assert(
     fc.property(int64, fc.nat(9), (value, cut) => {
       const bytes = Uint8Array.from(model(value));
@@ -79,7 +79,7 @@ test("a varint cut anywhere is bad and moves to the end", () => {
   );
 });
 
-test("varints that are too long or too large are bad", () => {
+test("a varint that is too long or too large sets `bad`", () => {
   const bad32 = [
     [0x80, 0x80, 0x80, 0x80, 0x10],
     [0xff, 0xff, 0xff, 0xff, 0xff, 0x01],
@@ -92,7 +92,7 @@ test("varints that are too long or too large are bad", () => {
   const bad64 = [
     Array.from({ length: 11 }, () => 0x80),
     [0xff, 0xff, 0xff, 0xff, 0xff, 0xff, 0xff, 0xff, 0xff, 0x02],
-    // 2^53 and Long.MAX_VALUE: real 64-bit values that no number holds exactly.
+    // 2^53 and Long.MAX_VALUE are valid 64-bit values, but not safe integers.
     [0x80, 0x80, 0x80, 0x80, 0x80, 0x80, 0x80, 0x20],
     [0xfe, 0xff, 0xff, 0xff, 0xff, 0xff, 0xff, 0xff, 0xff, 0x01],
   ];
@@ -103,7 +103,7 @@ test("varints that are too long or too large are bad", () => {
   }
 });
 
-test("any bytes at all give a number or `bad`, and never a place past the end", () => {
+test("arbitrary bytes never move the reader past the end", () => {
   fc.assert(
     fc.property(fc.uint8Array({ maxLength: 24 }), (bytes) => {
       const reader = new VarintReader(bytes);

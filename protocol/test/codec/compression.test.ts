@@ -1,4 +1,4 @@
-// All codecs: what goes in comes out, every output is bounded, and no input can do harm.
+// Round trips, output limits and malformed input, for all codecs.
 
 import assert from "node:assert/strict";
 import { test } from "node:test";
@@ -9,7 +9,7 @@ import { need } from "../../src/base/outcome.ts";
 
 const codecs = codecNames.slice(1);
 
-/** Bytes with something to find in them: random stretches, runs, and repeats of what came before. */
+/** Compressible bytes: random stretches, runs, and repeats of earlier data. */
 const texture = fc
   .array(
     fc.oneof(
@@ -32,7 +32,7 @@ const texture = fc
   });
 
 for (const codec of codecs) {
-  test(`${codec}: what was compressed comes back, and not a byte beyond the bound`, () => {
+  test(`${codec}: round-trips, and enforces the limit to the byte`, () => {
     fc.assert(
       fc.property(texture, (bytes) => {
         const packed = compress(codec, bytes);
@@ -47,7 +47,7 @@ for (const codec of codecs) {
     );
   });
 
-  test(`${codec}: large, dense and sparse inputs come back`, () => {
+  test(`${codec}: round-trips large, dense and sparse inputs`, () => {
     const sizes = [1, 15, 16, 17, 65_535, 65_536, 65_537, 200_000];
     for (const size of sizes) {
       const random = new Uint8Array(size);
@@ -62,7 +62,7 @@ for (const codec of codecs) {
     }
   });
 
-  test(`${codec}: a bomb stops at the bound, and no more is allocated for it`, () => {
+  test(`${codec}: stops a decompression bomb without allocating beyond the limit`, () => {
     const bomb = compress(codec, new Uint8Array(64 * 1024 * 1024));
     const before = process.memoryUsage().arrayBuffers;
     const outcome = decompress(codec, bomb, 100_000);
@@ -71,18 +71,18 @@ for (const codec of codecs) {
     assert.ok(grown < 2 * 1024 * 1024, `${grown} bytes`);
   });
 
-  test(`${codec}: cut anywhere it is corrupt, or at least never longer`, () => {
+  test(`${codec}: truncated input is corrupt or yields less output`, () => {
     const bytes = new TextEncoder().encode("a line of text, a line of words, a line\n".repeat(40));
     const packed = compress(codec, bytes);
     for (let end = 0; end < packed.length; end++) {
       const outcome = decompress(codec, packed.subarray(0, end), bytes.length);
-      // Snappy's framing has no end mark: cut between two blocks it is merely shorter.
+      // Snappy's framing has no end mark, so truncating between blocks just shortens the output.
       if (codec === "snappy") assert.ok(!outcome.ok || outcome.value.length < bytes.length);
       else assert.equal(!outcome.ok && outcome.fault, "corrupt", `${end} of ${packed.length}`);
     }
   });
 
-  test(`${codec}: bytes with a few changes give an outcome within the bound`, () => {
+  test(`${codec}: stays within the limit for mutated input`, () => {
     const whole = Array.from({ length: 3000 }, (_, at) => (at * at) % 251);
     const packed = compress(codec, Uint8Array.from(whole.concat(whole)));
     const change = fc.tuple(fc.nat(packed.length - 1), fc.nat(255));
@@ -97,7 +97,7 @@ for (const codec of codecs) {
     );
   });
 
-  test(`${codec}: random bytes give an outcome within the bound`, () => {
+  test(`${codec}: stays within the limit for random input`, () => {
     fc.assert(
       fc.property(fc.uint8Array({ maxLength: 300 }), fc.nat(2000), (bytes, bytesMax) => {
         const outcome = decompress(codec, bytes, bytesMax);
@@ -108,7 +108,7 @@ for (const codec of codecs) {
   });
 }
 
-test("levels are taken where a codec has them", () => {
+test("accepts a compression level if the codec supports one", () => {
   const bytes = new TextEncoder().encode("abcabcabd".repeat(500));
   const levels: [CodecName, number][] = [
     ["gzip", 1],
@@ -124,7 +124,7 @@ test("levels are taken where a codec has them", () => {
   }
 });
 
-test("gzip's members and zstd's frames may be several", () => {
+test("decodes multiple gzip members and zstd frames", () => {
   const parts = [new Uint8Array(0), new Uint8Array(300_000).fill(7), Uint8Array.of(1, 2)];
   for (const codec of ["gzip", "zstd"] as const) {
     for (const order of [parts, parts.toReversed()]) {
@@ -137,7 +137,7 @@ test("gzip's members and zstd's frames may be several", () => {
   }
 });
 
-test("zstd: a crowd of empty frames, and rubbish behind a frame, are refused", () => {
+test("zstd: rejects too many frames, and garbage after a frame", () => {
   const frame = compress("zstd", new Uint8Array(0));
   for (const packed of [
     Buffer.concat(Array.from({ length: 65 }, () => frame)),
@@ -148,7 +148,7 @@ test("zstd: a crowd of empty frames, and rubbish behind a frame, are refused", (
   }
 });
 
-test("none hands the same bytes on, and numbers are those of the attributes", () => {
+test("none returns its input, and codec numbers match the batch attributes", () => {
   const bytes = Uint8Array.of(1, 2, 3);
   assert.equal(compress("none", bytes), bytes);
   assert.equal(need(decompress("none", bytes, 0)), bytes);

@@ -4,7 +4,7 @@ import { constants, gzipSync, zstdCompressSync } from "node:zlib";
 import fc from "fast-check";
 import { gzipDeclaredSize, zstdDeclaredSize } from "../../src/codec/declared-size.ts";
 
-test("what encoders declare is what went in, with each length of zstd's field", () => {
+test("reads the original size, for each width of zstd's size field", () => {
   for (const size of [0, 1, 255, 256, 257, 65_791, 65_792, 1_000_000]) {
     const bytes = new Uint8Array(size).fill(7);
     assert.equal(gzipDeclaredSize(gzipSync(bytes)), size);
@@ -12,13 +12,13 @@ test("what encoders declare is what went in, with each length of zstd's field", 
   }
 });
 
-test("a zstd frame may leave it out", () => {
+test("returns undefined for a zstd frame without a size", () => {
   const params = { [constants.ZSTD_c_contentSizeFlag]: 0 };
   const packed = zstdCompressSync(new Uint8Array(300), { params });
   assert.equal(zstdDeclaredSize(packed), undefined);
 });
 
-test("zstd: the size stands behind the window and the dictionary's number", () => {
+test("zstd: skips the window descriptor and the dictionary id", () => {
   const magic = [0x28, 0xb5, 0x2f, 0xfd];
   const window = 0x50;
   const cases: [number, readonly number[]][] = [
@@ -34,7 +34,7 @@ test("zstd: the size stands behind the window and the dictionary's number", () =
   }
 });
 
-test("any bytes are read within their bounds", () => {
+test("stays in bounds for arbitrary bytes", () => {
   fc.assert(
     fc.property(fc.uint8Array({ maxLength: 20 }), (bytes) => {
       for (const declared of [gzipDeclaredSize(bytes), zstdDeclaredSize(bytes)]) {

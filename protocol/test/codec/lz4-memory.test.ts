@@ -1,5 +1,5 @@
-// The LZ4 decoder in WebAssembly: its bytes are those of its text, it agrees with a plain reading of any
-// block, right or damaged, and the memory that frames share is neither mixed up nor kept when large.
+// The WebAssembly LZ4 decoder, compared with a reference decoder on valid and corrupt blocks, and
+// the reuse of its memory between frames.
 
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
@@ -11,7 +11,7 @@ import { Lz4Memory, lz4Corrupt, lz4Full } from "../../src/codec/lz4-memory.ts";
 import { xxhash32 } from "../../src/codec/xxhash32.ts";
 import { wasmBytes, target } from "../../../tools/wasm.ts";
 
-/** Block by block and byte by byte, as the format says it. */
+/** A reference decoder that follows the specification byte by byte. */
 function decodePlainly(block: Uint8Array, room: number): number[] | number {
   const out: number[] = [];
   let at = 0;
@@ -50,11 +50,11 @@ function decodeBlock(block: Uint8Array, room: number): number[] | number {
   return end < 0 ? end : [...memory.output(end)];
 }
 
-test("the bytes are those of the text (else: node tools/wasm.ts)", () => {
+test("wasm-bytes.ts is up to date (run node tools/wasm.ts)", () => {
   assert.equal(readFileSync(target, "utf8"), wasmBytes());
 });
 
-test("matches at every distance, of every length", () => {
+test("decodes matches of every offset and length", () => {
   for (let distance = 1; distance <= 40; distance++) {
     const pattern = Uint8Array.from({ length: distance }, (_, i) => i + 1);
     for (let length = 4; length <= 100; length++) {
@@ -71,8 +71,8 @@ test("matches at every distance, of every length", () => {
   }
 });
 
-test("any bytes as a block are judged, and read, as a plain reading does", () => {
-  // Small distances and the counts that go on, so that much of it is nearly right.
+test("agrees with the reference decoder on arbitrary bytes", () => {
+  // Small offsets and extended counts make many inputs almost valid.
   const byte = fc.oneof(fc.constantFrom(0, 1, 2, 5, 9, 16, 0x1f, 0xf1, 0xff), fc.nat(255));
   const blocks = fc.uint8Array({ maxLength: 80 });
   const bent = fc.array(byte, { maxLength: 80 }).map((bytes) => Uint8Array.from(bytes));
@@ -84,7 +84,7 @@ test("any bytes as a block are judged, and read, as a plain reading does", () =>
   );
 });
 
-test("a damaged block is judged as a plain reading does", () => {
+test("agrees with the reference decoder on corrupted blocks", () => {
   const words = fc.array(
     fc.constantFrom("alpha ", "beta ", "aaaaaaaaaaaa", "0123456789", "\u0000"),
     {
@@ -108,7 +108,7 @@ test("a damaged block is judged as a plain reading does", () => {
   );
 });
 
-test("hashes are those of the plain function", () => {
+test("computes the same hashes as the JavaScript xxHash", () => {
   const bytes = Uint8Array.from({ length: 200 }, (_, i) => i * 37);
   const memory = Lz4Memory.with(bytes)!;
   for (let end = 0; end <= bytes.length; end++) {
@@ -116,7 +116,7 @@ test("hashes are those of the plain function", () => {
   }
 });
 
-test("what is given stays as it is, what is lent lasts until the next frame", () => {
+test("a copied result stays valid, and a borrowed one lasts until the next frame", () => {
   const [first, second] = [new Uint8Array(3000).fill(1), new Uint8Array(3000).fill(2)];
   const given = need(lz4Decompress(lz4Compress(first), 5000));
   const lent = need(lz4DecompressBriefly(lz4Compress(second), 5000));
@@ -126,7 +126,7 @@ test("what is given stays as it is, what is lent lasts until the next frame", ()
   assert.equal(next.buffer, lent.buffer);
 });
 
-test("a memory that had to grow large is not kept", () => {
+test("doesn't reuse a memory that has grown large", () => {
   const large = lz4Compress(new Uint8Array(8_000_000));
   const lent = need(lz4DecompressBriefly(large, 10_000_000));
   assert.equal(lent.byteLength, 8_000_000);

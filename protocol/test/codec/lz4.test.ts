@@ -1,4 +1,4 @@
-// LZ4 frames: xxHash's published values, every option of the head, and another implementation.
+// LZ4 frames: xxHash's published values, every header option, and interoperability.
 
 import assert from "node:assert/strict";
 import { test } from "node:test";
@@ -21,7 +21,7 @@ type Options = {
   after?: readonly number[];
 };
 
-/** A frame put together by hand; `flags` without the version. */
+/** Builds a frame by hand. `flags` excludes the version. */
 function frame({ flags, sizeCode = 4, contentBytes, blocks, plain, after = [] }: Options) {
   const head = [0x40 | flags, sizeCode << 4];
   if (contentBytes !== undefined) head.push(...le32(contentBytes), ...le32(contentBytes / 2 ** 32));
@@ -41,20 +41,20 @@ function faultOf(bytes: Uint8Array, bytesMax = 1000): string {
   return outcome.ok ? "" : `${outcome.fault} ${outcome.detail}`;
 }
 
-test("xxHash32 has its published values", () => {
+test("xxHash32 matches its published values", () => {
   assert.equal(xxhash32(new Uint8Array(0)), 0x02cc5d05);
   assert.equal(xxhash32(utf8.encode("a")), 0x550d7456);
   assert.equal(xxhash32(utf8.encode("abc")), 0x32d153ff);
   assert.equal(xxhash32(utf8.encode("Nobody inspects the spammish repetition")), 0xe2293b2f);
 });
 
-test("the head that Java writes: independent blocks of 64 KiB and its well-known checksum", () => {
+test("writes the same header as Java: independent 64 KiB blocks", () => {
   const head = [0x04, 0x22, 0x4d, 0x18, 0x60, 0x40, 0x82];
   assert.deepEqual([...lz4Compress(utf8.encode("x")).subarray(0, 7)], head);
 });
 
-test("linked blocks refer to their predecessors, independent ones must not", () => {
-  // No literals, a match 4 back of 12, then the last literals.
+test("allows references to earlier blocks only in a linked frame", () => {
+  // No literals, a 12-byte match at offset 4, then the last literals.
   const second = [0x08, 4, 0, ...literals("!!!!!")];
   const blocks = [literals("abcd"), second];
   assert.equal(decoded(frame({ flags: 0, blocks })), "abcdabcdabcdabcd!!!!!");
@@ -64,7 +64,7 @@ test("linked blocks refer to their predecessors, independent ones must not", () 
   assert.equal(isLinkedLz4(Uint8Array.of(1, 2, 3)), false);
 });
 
-test("sizes and checksums are read and must be right", () => {
+test("verifies sizes and checksums", () => {
   const blocks = [literals("hello "), literals("world")];
   const sum = le32(xxhash32(utf8.encode("hello world")));
   const all = { flags: 0x3c, contentBytes: 11, blocks, after: sum };
@@ -83,7 +83,7 @@ test("sizes and checksums are read and must be right", () => {
   assert.match(faultOf(head), /checksum of the frame header/);
 });
 
-test("what a head may not say", () => {
+test("rejects malformed headers and trailing bytes", () => {
   const blocks = [literals("x")];
   assert.match(faultOf(frame({ flags: 0x21, blocks })), /dictionary/);
   assert.match(faultOf(frame({ flags: 0x20, sizeCode: 3, blocks })), /size code/);
@@ -95,7 +95,7 @@ test("what a head may not say", () => {
   assert.match(faultOf(frame({ flags: 0xa0, blocks })), /version/);
 });
 
-test("a size that is only claimed costs nothing", () => {
+test("doesn't allocate for a forged content size", () => {
   const claims = frame({ flags: 0x28, contentBytes: 500_000_000, blocks: [literals("x")] });
   const before = process.memoryUsage().arrayBuffers;
   assert.match(faultOf(claims, 1_000_000_000), /has 1 bytes, but/);
@@ -103,7 +103,7 @@ test("a size that is only claimed costs nothing", () => {
   assert.match(faultOf(claims, 1000), /tooLarge/);
 });
 
-test("a block may not be larger than the head allows", () => {
+test("rejects a block that is larger than the header allows", () => {
   const block = Array.from({ length: 65_537 }, () => 7);
   const frames = [4, 5].map((sizeCode) =>
     frame({ flags: 0x20, sizeCode, blocks: [block], plain: true }),
@@ -112,7 +112,7 @@ test("a block may not be larger than the head allows", () => {
   assert.equal(need(lz4Decompress(frames[1]!, 100_000)).length, 65_537);
 });
 
-test("another implementation reads our frames and we read its", () => {
+test("interoperates with another implementation in both directions", () => {
   const words = fc.array(fc.constantFrom("alpha ", "beta ", "gamma\n", "0123456789", "\u0000"), {
     maxLength: 20_000,
   });

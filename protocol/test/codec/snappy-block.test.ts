@@ -1,4 +1,4 @@
-// Snappy in JavaScript beside the native library: each reads what the other writes, and damage is noticed.
+// The JavaScript snappy codec, compared with the native library.
 
 import assert from "node:assert/strict";
 import { test } from "node:test";
@@ -6,7 +6,7 @@ import fc from "fast-check";
 import snappy from "snappy";
 import { snappyBlockCompress, snappyBlockDecompress } from "../../src/codec/snappy-block.ts";
 
-/** Bytes that repeat themselves near and far, as records do, and some that do not. */
+/** A mix of near repeats, far repeats and random bytes. */
 const contents = fc
   .array(
     fc.tuple(fc.uint8Array({ maxLength: 200 }), fc.integer({ min: 1, max: 40 }), fc.boolean()),
@@ -20,7 +20,7 @@ const contents = fc
     return new Uint8Array(Buffer.concat(pieces)).subarray(0, 64 * 1024);
   });
 
-test("each reads what the other writes", () => {
+test("interoperates with the native library in both directions", () => {
   fc.assert(
     fc.property(contents, (content) => {
       const ours = snappyBlockCompress(content);
@@ -33,18 +33,18 @@ test("each reads what the other writes", () => {
   );
 });
 
-test("text becomes shorter, and noise hardly longer", () => {
+test("shrinks text and barely expands random bytes", () => {
   const text = new TextEncoder().encode("an order of three pieces; ".repeat(1000));
   assert.ok(snappyBlockCompress(text).length < text.length / 15);
   const noise = crypto.getRandomValues(new Uint8Array(32 * 1024));
   assert.ok(snappyBlockCompress(noise).length < noise.length + 100);
 });
 
-test("damaged blocks are noticed, as the native library notices them, or read alike", () => {
+test("agrees with the native library on corrupted blocks", () => {
   fc.assert(
     fc.property(contents, fc.nat(), fc.nat(255), (content, at, byte) => {
       const block = new Uint8Array(snappy.compressSync(content));
-      // What its length says is held against bounds before.
+      // Leave the declared length intact, because the caller checks it.
       const head = content.length < 0x80 ? 1 : content.length < 0x4000 ? 2 : 3;
       if (block.length === head) return;
       block[head + (at % (block.length - head))] = byte;

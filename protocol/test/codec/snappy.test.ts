@@ -1,4 +1,4 @@
-// Snappy: Java's framing, raw blocks, and blocks that lie about their length.
+// Snappy: Java's framing, raw blocks, and forged lengths.
 
 import assert from "node:assert/strict";
 import { test } from "node:test";
@@ -22,14 +22,14 @@ function faultOf(bytes: Uint8Array, bytesMax = 1000): string {
   return outcome.ok ? "" : `${outcome.fault} ${outcome.detail}`;
 }
 
-test("what we write is framed in blocks of 32 KiB", () => {
+test("writes framed blocks of 32 KiB", () => {
   const written = snappyCompress(new Uint8Array(70_000));
   assert.deepEqual([...written.subarray(0, 16)], head);
   assert.equal(need(snappyDecompress(written, 70_000)).length, 70_000);
   assert.match(faultOf(written, 69_999), /tooLarge/);
 });
 
-test("framed blocks, a raw block, and streams one behind the other are read", () => {
+test("reads framed blocks, a raw block, and concatenated streams", () => {
   assert.equal(decoded(framed(raw("one "), raw("two "), raw("three"))), "one two three");
   assert.equal(decoded(raw("just a raw block")), "just a raw block");
   assert.equal(decoded(framed()), "");
@@ -37,13 +37,13 @@ test("framed blocks, a raw block, and streams one behind the other are read", ()
   assert.equal(decoded(twice), "first second");
 });
 
-test("the bound counts over all blocks", () => {
+test("applies the limit to the total of all blocks", () => {
   const blocks = framed(raw("x".repeat(600)), raw("y".repeat(600)));
   assert.equal(decoded(blocks, 1200).length, 1200);
   assert.match(faultOf(blocks, 1199), /tooLarge/);
 });
 
-test("a length that cannot be is refused before anything is allocated", () => {
+test("rejects an impossible length before allocating", () => {
   assert.match(
     faultOf(Uint8Array.of(0xff, 0xff, 0xff, 0xff, 0x0f, 0), 2 ** 32),
     /is too short for the/,

@@ -1,5 +1,5 @@
-// Record batches as Kafka's own builder makes them, in every codec and of every kind that a log may
-// hold, and the JSON of any batch: its header as stored, its records with their deltas as stored.
+// Builds record batches of every kind and codec with Kafka's own builder, and converts any batch to
+// JSON, with its header and record deltas exactly as stored.
 
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
@@ -38,10 +38,10 @@ final class Batches {
     private static final JsonNodeFactory NODES = JsonNodeFactory.instance;
     private static final long[] OFFSETS = {0, 1, 77, 1L << 31, 1L << 40};
     private static final long[] TIMES = {0, 1, 1_600_000_000_000L, 1_700_000_000_000L};
-    /** Beyond what a double holds. */
+    /** Values that a double can't represent exactly. */
     private static final long[] WIDE = {(1L << 53) + 1, Long.MAX_VALUE / 2, Long.MAX_VALUE - 100_000_000};
     private static final int[] EPOCHS = {-1, 0, 5, Integer.MAX_VALUE};
-    /** Snappy's blocks are of 32 KiB, LZ4's of 64 KiB. */
+    /** Snappy uses 32 KiB blocks, and LZ4 uses 64 KiB blocks. */
     private static final int[] LARGE = {1_000, 32_768, 32_769, 65_536, 200_000};
 
     private final Random random;
@@ -54,7 +54,7 @@ final class Batches {
         isWide = random.nextInt(6) == 0;
     }
 
-    /** One batch; the first ones of each codec are of one kind each, later ones mixed. */
+    /** Builds one batch. The first few per codec each cover one kind, and later ones are mixed. */
     static byte[] make(CompressionType codec, long seed, int index) throws IOException {
         Random random = new Random((seed * 31 + codec.id) * 1_000_003L + index);
         Batches batches = new Batches(random, codec);
@@ -97,7 +97,7 @@ final class Batches {
             hasProducer ? Integer.MAX_VALUE - random.nextInt(3) : RecordBatch.NO_SEQUENCE,
             isTransactional, false, EPOCHS[random.nextInt(EPOCHS.length)], 1024,
             hasDeleteHorizon ? time + 86_400_000L : RecordBatch.NO_TIMESTAMP);
-        // A count of records, of which the last ones need two bytes of offset.
+        // With 130 records, the last offset deltas need two bytes.
         int count = index == 0 ? 1 : random.nextInt(12) == 0 ? 130 : 1 + random.nextInt(5);
         boolean isCompacted = random.nextInt(5) == 0;
         boolean isLarge = random.nextInt(8) == 0;
@@ -109,7 +109,7 @@ final class Batches {
             builder.appendWithOffset(offset, at, blob(index == 2), value, headers(i));
             offset += isCompacted ? 1 + random.nextInt(300) : 1;
         }
-        // Compaction keeps the last offset of what there was.
+        // Compaction preserves the original last offset.
         if (isCompacted && random.nextBoolean()) builder.overrideLastOffset(offset + 9);
         return bytesOf(builder.build());
     }
@@ -119,7 +119,7 @@ final class Batches {
         return bytes(random.nextInt(5) == 0 ? 0 : random.nextInt(random.nextInt(6) == 0 ? 200 : 40));
     }
 
-    /** Half of it repeats, so that codecs have something to do. */
+    /** Half of the bytes repeat, so the data is compressible. */
     private byte[] bytes(int length) {
         boolean isFlat = length > 1_000 && random.nextBoolean();
         byte[] bytes = new byte[length];
@@ -142,7 +142,7 @@ final class Batches {
     private byte[] control(int kind) {
         long offset = pick(OFFSETS);
         long time = pick(TIMES);
-        // A leader wrote it: the epoch is known.
+        // A leader wrote this batch, so the epoch is known.
         int epoch = EPOCHS[1 + random.nextInt(EPOCHS.length - 1)];
         ByteBuffer room = ByteBuffer.allocate(1024);
         short version = 0;
@@ -176,7 +176,7 @@ final class Batches {
         }
     }
 
-    /** What compaction leaves of a producer's last batch. */
+    /** The empty batch that compaction keeps for a producer's last batch. */
     private byte[] empty() {
         ByteBuffer buffer = ByteBuffer.allocate(DefaultRecordBatch.RECORD_BATCH_OVERHEAD);
         DefaultRecordBatch.writeEmptyHeader(
@@ -194,7 +194,7 @@ final class Batches {
 
     // ------------------------------------------------------------ reading
 
-    /** The one batch that the bytes are, checked as a broker checks it. */
+    /** Parses exactly one batch, and validates it like a broker. */
     static DefaultRecordBatch parse(byte[] bytes) {
         Iterator<MutableRecordBatch> batches =
             MemoryRecords.readableRecords(ByteBuffer.wrap(bytes)).batches().iterator();
@@ -237,7 +237,7 @@ final class Batches {
         return json;
     }
 
-    /** The batch's own iterator would give the time of appending for that of each record. */
+    /** Avoids the batch's own iterator, which replaces record timestamps with the append time. */
     private static List<DefaultRecord> recordsOf(DefaultRecordBatch batch) throws IOException {
         List<DefaultRecord> records = new ArrayList<>();
         int count = batch.countOrNull();

@@ -1,5 +1,5 @@
-// Random instances of one message at one version: edge values as often as all others, arrays and
-// strings whose lengths need a second and a third byte, tags present, absent and unknown, nulls.
+// Random instances of one message at one version. They favor edge values, and include long arrays
+// and strings, nulls, and tagged fields that are present, absent or unknown.
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
@@ -15,24 +15,26 @@ import org.apache.kafka.common.protocol.types.RawTaggedField;
 
 final class Instances {
     private static final JsonNodeFactory NODES = JsonNodeFactory.instance;
-    /** Lengths around which a length's varint grows, and the longest that an int16 holds. */
+    /** Lengths at which the length's varint grows, and the maximum for an int16. */
     private static final int[] LENGTHS = {126, 127, 128, 300};
     private static final int[] GREAT_LENGTHS = {16382, 16383, 16384, 32767};
     private static final String[] PIECES =
         {"a", "Z", "9", "-", "é", "ß", "漢", "€", "\uD83D\uDE00", "\u0000", "\"", "\\", "\u2028"};
     private static final int[] TAGS = {64, 127, 128, 500, 16383, 16384, 1 << 21, Integer.MAX_VALUE - 1};
 
-    /** The first instances of a pair are of one kind each; all later ones are mixed. */
+    /**
+     * The first instances of each message and version cover one kind each. Later ones are mixed.
+     */
     private enum Kind {
-        /** Everything empty, zero or null, no tag. */
+        /** Everything is empty, zero or null, without tagged fields. */
         LEAST,
-        /** Null wherever that is possible, in tagged fields too. */
+        /** Null wherever possible, including tagged fields. */
         NULLS,
-        /** Everything there, tags and all. */
+        /** Every field is present, including tagged fields. */
         MOST,
         /** Mixed, with unknown tags where the version is flexible. */
         UNKNOWN_TAGS,
-        /** Mixed, with one long array or text. */
+        /** Mixed, with one long array or string. */
         LONG,
         MIXED,
     }
@@ -41,7 +43,7 @@ final class Instances {
     private final short version;
     private final Random random;
     private final Kind kind;
-    /** How many long arrays, texts or blobs may still be made. */
+    /** Remaining budget for long arrays, strings and byte fields. */
     private int longLeft;
     private int unknownTags;
 
@@ -54,7 +56,7 @@ final class Instances {
         longLeft = isLong ? 1 : 0;
     }
 
-    /** What the instance is, and whether it holds tags that its JSON does not show. */
+    /** An instance, and whether it has tags that its JSON doesn't show. */
     record Instance(Message message, boolean hasUnknownTags) {}
 
     static Instance make(MessageType type, short version, long seed, int index)
@@ -148,7 +150,7 @@ final class Instances {
         return kind == Kind.LEAST || random.nextInt(4) == 0;
     }
 
-    /** Null for what is no plain value. */
+    /** Returns null for a type that isn't primitive. */
     private static JsonNode defaultOf(String type, String text) {
         switch (type) {
             case "bool": return NODES.booleanNode(Boolean.parseBoolean(text));
@@ -188,7 +190,7 @@ final class Instances {
         int count = isWhole() ? 1 + random.nextInt(2) : random.nextInt(most);
         if (kind == Kind.LEAST) count = 0;
         for (int i = 0; i < (isLong ? 3 : count); i++) array.add(value(element, depth + 1));
-        // A count of two bytes does not need as many different elements.
+        // Repeating elements is enough to get a two-byte count.
         for (int i = 3; isLong && i < 130; i++) array.add(array.get(i % 3).deepCopy());
         return array;
     }
@@ -199,7 +201,7 @@ final class Instances {
         return true;
     }
 
-    /** Of `bits` bits; the bounds, zero and -1 are as likely as all others together. */
+    /** Returns a random integer of `bits` bits. Half are the minimum, the maximum, zero or -1. */
     private long integer(int bits) {
         if (kind == Kind.LEAST) return 0;
         long max = bits == 64 ? Long.MAX_VALUE : (1L << (bits - 1)) - 1;
@@ -210,9 +212,9 @@ final class Instances {
             case 3: return 0;
             case 4: return 1;
             case 5: return bits < 64 ? max - 1 : (1L << 53) + random.nextInt(3) - 1;
-            // What fits in half the bits, so that numbers of every size come up.
+            // Half-width values, so that all magnitudes occur.
             case 6, 7, 8: return random.nextLong() >> (64 - bits / 2);
-            // Of 64 bits, mostly what a number holds.
+            // For 64 bits, mostly safe JavaScript integers.
             case 9, 10: return random.nextLong() >> (64 - Math.min(bits, 53));
             default: return random.nextLong() >> (64 - bits);
         }
@@ -236,7 +238,7 @@ final class Instances {
         if (isLong(3)) return "0123456789abcdef".repeat(2048).substring(0, longLength());
         boolean plain = random.nextInt(4) > 0;
         StringBuilder text = new StringBuilder();
-        // Some texts whose bytes are more than 127 and whose characters are fewer.
+        // Some strings have more than 127 bytes but fewer characters.
         int length = random.nextInt(40) == 0 ? 50 : random.nextInt(7);
         for (int i = 0; i < length; i++) text.append(PIECES[random.nextInt(plain ? 4 : PIECES.length)]);
         return text.toString();

@@ -1,5 +1,5 @@
-// One message of Kafka: its definition as its jar carries it and the classes generated from it, all
-// by reflection, so that this program names no message.
+// One Kafka message: its definition from the jar, and its generated classes. Everything uses
+// reflection, so this program doesn't list any messages.
 
 import com.fasterxml.jackson.core.json.JsonReadFeature;
 import com.fasterxml.jackson.databind.JsonNode;
@@ -53,7 +53,7 @@ final class MessageType {
         toJson = converter.getMethod("write", data, short.class);
     }
 
-    /** Every message that has a JSON converter, out of all jars of Kafka on the class path. */
+    /** Finds every message with a JSON converter in the Kafka jars on the class path. */
     static Map<String, MessageType> all() throws IOException, ReflectiveOperationException {
         Map<String, JsonNode> definitions = new HashMap<>();
         Map<String, Class<?>> classes = new TreeMap<>();
@@ -85,7 +85,7 @@ final class MessageType {
         return types;
     }
 
-    /** Structs are declared where they are used first, or apart, and then named. */
+    /** A struct is declared at its first use or separately, and is referenced by name afterward. */
     private void collectStructs(JsonNode node) {
         if (node.isObject() && node.has("fields") && !node.has("validVersions")) {
             String type = node.path("type").asText(node.path("name").asText());
@@ -103,7 +103,7 @@ final class MessageType {
         return Character.toLowerCase(name.charAt(0)) + name.substring(1);
     }
 
-    /** A few fields are tagged in some versions and declare no others. */
+    /** A few tagged fields declare only `taggedVersions`. */
     static boolean isIn(JsonNode field, short version) {
         String tagged = field.path("taggedVersions").asText("0+");
         return Versions.of(field.path("versions").asText(tagged)).hold(version);
@@ -113,7 +113,7 @@ final class MessageType {
         return flexible.hold(version);
     }
 
-    /** Null when it is no struct. */
+    /** Returns null if the type isn't a struct. */
     JsonNode structFields(String type) {
         return structs.get(elementOf(type));
     }
@@ -138,7 +138,7 @@ final class MessageType {
         return message;
     }
 
-    /** What Kafka's converter prints, with the bytes of records, which it leaves out. */
+    /** Returns the output of Kafka's converter, plus the record bytes that it omits. */
     JsonNode toJson(Message message, short version) throws ReflectiveOperationException {
         JsonNode json = (JsonNode) invoke(toJson, message, version);
         if (hasRecords) addRecords(fields, json, message);

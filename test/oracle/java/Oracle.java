@@ -1,6 +1,7 @@
-// The oracle: `generate SEED PER_PAIR PER_CODEC` prints random instances of every message of Kafka at
-// every version, and record batches in every codec, one line of JSON each; `read` takes such lines
-// from standard input, decodes their hex with Kafka's classes and says where that is not their JSON.
+// `generate SEED PER_PAIR PER_CODEC` prints random instances of every Kafka message at every
+// version, and record batches in every codec, as lines of JSON. `read` takes such lines from
+// standard input, decodes their hex with Kafka's classes, and reports any difference from their
+// JSON.
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
@@ -121,7 +122,7 @@ public final class Oracle {
         System.exit(isEqual ? 0 : 2);
     }
 
-    /** Null when there is none. */
+    /** Returns null if there is no difference. */
     private String messageDifference(JsonNode line) throws IOException, ReflectiveOperationException {
         MessageType type = types.get(line.get("message").asText());
         short version = (short) line.get("version").asInt();
@@ -136,14 +137,14 @@ public final class Oracle {
     private String batchDifference(JsonNode line) throws IOException {
         ObjectNode expected = (ObjectNode) line.get("json");
         ObjectNode found = Batches.describe(HEX.parseHex(line.get("hex").asText()));
-        // Nobody's compressor gives another's bytes; that the checksum is right has been checked.
+        // Compressors don't produce identical bytes. The checksum has already been verified.
         if ((expected.path("attributes").asInt() & 7) != 0) found.set("crc", expected.get("crc"));
         return difference("", expected, found);
     }
 
-    /** The first difference, with its path; null when there is none. */
+    /** Returns the first difference with its path, or null. */
     private static String difference(String path, JsonNode expected, JsonNode written) throws IOException {
-        // What the text of a number says counts, not which of Java's types carries it.
+        // Compare numbers by value, regardless of their Java type.
         JsonNode found = MAPPER.readTree(MAPPER.writeValueAsBytes(written));
         return firstDifference(path, expected, found);
     }
@@ -163,7 +164,7 @@ public final class Oracle {
             for (Map.Entry<String, JsonNode> entry : expected.properties()) {
                 JsonNode other = found.get(entry.getKey());
                 String inner = path + "." + entry.getKey();
-                if (other == null) return inner + " is not there";
+                if (other == null) return inner + " is missing";
                 String difference = firstDifference(inner, entry.getValue(), other);
                 if (difference != null) return difference;
             }

@@ -1,4 +1,4 @@
-// A range of versions as Kafka's definitions write it: "3-7", "4+", "2" or "none".
+// A version range from Kafka's definitions: "3-7", "4+", "2" or "none".
 
 final class Versions {
     private final int first;
