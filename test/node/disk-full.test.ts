@@ -216,7 +216,7 @@ describe("a node with a full disk", () => {
       assert.equal(more.error, "KAFKA_STORAGE_ERROR");
       assert.deepEqual(await numbers(later, "full"), [...first.acked, ...more.acked]);
 
-      // It also stops promptly on a full disk, and starts without a single free page.
+      // The node also stops promptly on a full disk, and starts without a single free page.
       third.signal("SIGTERM");
       assert.equal((await third.ended(30_000)).code, 0);
       fillUp(mount);

@@ -100,7 +100,7 @@ describe("the metadata of a cluster", () => {
     execFileSync("mkfifo", [pipe]);
     const writes: Promise<unknown>[] = [];
     for (const at of [leader, other]) {
-      cluster.faults[at]!.arm({ kind: "syncs are stalled", pathHas: "", pipe });
+      cluster.faults[at]!.arm({ kind: "syncs stand still", pathHas: "", pipe });
       for (const index of await partitionsOf(clients[at]!, at + 1)) {
         writes.push(clients[at]!.produce("spread", index, ["late"]));
       }

@@ -246,7 +246,7 @@ it("upgrades three nodes of 0.1.0 without losing anything", async (t) => {
   assert.equal(await allowAlice(client), ErrorCode.NONE);
   await load.stop();
 
-  // It's too late to downgrade: the old node exits before it can do any harm.
+  // Downgrading is no longer possible: the old node exits before it can do any harm.
   await nodes.stop(3);
   nodes.start(3, "old");
   assert.match(await nodes.lastWords(3), /topic upgrade-this-Gofka-now is not known/);

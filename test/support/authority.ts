@@ -39,7 +39,7 @@ export class Authority {
     return path;
   }
 
-  /** Of a client that believes this authority, and shows what is in that file. */
+  /** Returns options for a client that trusts this authority and presents the certificate in `own`. */
   dial(own?: string): TlsDialOptions {
     const stored = (file: string) => ({ file, password: null });
     return {
