@@ -149,6 +149,6 @@ describe("ownership", () => {
     at(11);
     group.commitSent("t-0", 1, 8).outcome = "ok";
     b.decided(member("b", 3), [], [t0], 11);
-    assert.equal(verdict.violation?.invariant, "generations only go forward");
+    assert.equal(verdict.violation?.invariant, "generations only increase");
   });
 });

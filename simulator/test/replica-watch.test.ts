@@ -26,7 +26,7 @@ const directoryIds = {
   third: "CCCCCCCCCCCCCCCCCCCCCA",
   another: "DDDDDDDDDDDDDDDDDDDDDA",
 };
-const JOINS = "whoever joins the in-sync set has all that is acknowledged";
+const JOINS = "a replica that joins the in-sync set has all acknowledged records";
 
 function decoded(kind: MetadataRecord["kind"], value: object): MetadataRecord {
   const record = decodeMetadataRecord(encodeMetadataRecord({ kind, value } as never));
@@ -128,7 +128,7 @@ class Stage {
   }
 }
 
-describe("whoever joins the in-sync set", () => {
+describe("a replica that joins the in-sync set", () => {
   it("has what is acknowledged, or the checker says so", () => {
     const able = new Stage(true);
     able.thirdJoins();

@@ -52,14 +52,14 @@ describe("what readers are shown of transactions", () => {
     const { transactions } = ledger;
     assert.equal(check(transactions, shownOf([a], [b])), undefined);
     assert.equal(check(transactions, shownOf([a, c], [b, d])), undefined);
-    assert.equal(check(transactions, shownOf([a])), "read_committed sees all that is committed");
+    assert.equal(check(transactions, shownOf([a])), "read_committed sees every committed record");
     assert.equal(check(transactions, shownOf([a, c], [b])), "no transaction is torn");
     for (const [first, second] of [
       [e, f],
       [g, ""],
     ] as const) {
       const all = shownOf([a, first], second === "" ? [b] : [b, second]);
-      const broken = "read_committed sees nothing of a transaction that is not committed";
+      const broken = "read_committed sees no uncommitted records";
       assert.equal(check(transactions, all), broken);
     }
   });
@@ -71,17 +71,17 @@ describe("what readers are shown of transactions", () => {
     const { transactions } = ledger;
     assert.equal(
       check(transactions, shownOf([a, c, c], [b, d])),
-      "a record of a transaction is there once",
+      "a transactional record appears once",
     );
     assert.equal(
       check(transactions, shownOf([c, a], [b, d])),
-      "transactions of a producer come in order",
+      "a producer's transactions appear in order",
     );
-    assert.equal(check(transactions, shownOf([a, "9.0 3"])), "only what was written is read");
+    assert.equal(check(transactions, shownOf([a, "9.0 3"])), "every record read was written");
     const record = { offset: 0, text: a.replace("-5", "-6") };
     const place = { topic: "money", index: 0 };
     const broken = brokenBy((verdict) => checkShown(verdict, transactions, place, record));
-    assert.equal(broken, "only what was written is read");
+    assert.equal(broken, "every record read was written");
   });
 
   it("adds up to nothing", () => {
@@ -95,7 +95,7 @@ describe("what readers are shown of transactions", () => {
     const earlier = { ...all[0]!, from: 1, to: 2, records: [{ offset: 1, text: "1.0 2" }] };
     const agree = (shown: Shown) => brokenBy((verdict) => checkAgreement(verdict, shown, all));
     assert.equal(agree(earlier), undefined);
-    const broken = "all who read committed records read the same";
+    const broken = "all read_committed readers see the same records";
     assert.equal(agree({ ...earlier, to: 3 }), broken);
     assert.equal(agree({ ...earlier, records: [] }), broken);
     assert.equal(agree({ ...earlier, records: [{ offset: 1, text: "1.0 4" }] }), broken);

@@ -1,4 +1,5 @@
-// Known bugs of clusters, planted to see whether the world of several nodes finds them.
+// Planted bugs for cluster worlds: the controller's bugs, and the list of all others except
+// streams.
 
 import { Requests } from "../../../src/actors/controller/requests.ts";
 import { BrokerSessions } from "../../../src/actors/controller/broker-sessions.ts";
@@ -17,9 +18,9 @@ import { replaceGetter, replaceMethod } from "../core/replace-method.ts";
 import { neverDone, pathOf, spoiltDisk } from "../faults/faulty-disk.ts";
 
 export type ClusterBug = Omit<PlantedBug, "provoke"> & {
-  /** The smallest that is known to find it (`--zoo`): `npm test` runs no other. */
+  /** Smallest seed known to find the bug (see `--zoo`). `npm test` starts with it. */
   readonly seed: number;
-  /** A world of several nodes in which it shows soon. */
+  /** Cluster in which the bug shows up quickly. */
   readonly provoke: ClusterOdds;
 };
 
@@ -31,7 +32,7 @@ function isDone(answer: unknown): boolean {
   return (answer as { readonly errorCode: ErrorCode }).errorCode === ErrorCode.NONE;
 }
 
-/** One of the nodes is slow to doubt that it leads. */
+/** A long election timeout makes one node slow to notice that it no longer leads. */
 const slow = { electionMs: [10_000, 300, 300] };
 const restless = { nodes: 3, administrators: 3, topics: 2, snapshotBytes: 20_000_000 };
 
@@ -39,7 +40,7 @@ export const clusterBugs: readonly ClusterBug[] = [
   {
     name: "metadata-not-synced",
     seed: 1,
-    what: "syncs of the metadata log are answered and not carried out",
+    what: "syncs of the metadata log report success without syncing",
     provoke: { ...restless, means: { powerCut: 500 } },
     spoil: ({ disk }, { life }) => ({
       disk: spoiltDisk(disk, (request, done) => {
@@ -52,7 +53,7 @@ export const clusterBugs: readonly ClusterBug[] = [
   {
     name: "given-up-counts-as-done",
     seed: 2,
-    what: "a proposal that was given up is taken for one that was committed",
+    what: "an abandoned proposal is treated as committed",
     provoke: { ...restless, electionMs: [2_000, 300, 300], means: { cutBoth: 1_500 } },
     plant: () =>
       replaceMethod(
@@ -67,21 +68,21 @@ export const clusterBugs: readonly ClusterBug[] = [
   {
     name: "appends-not-matched",
     seed: 1,
-    what: "a follower takes every append to follow what it has",
+    what: "a follower accepts an append without checking that it matches its log",
     provoke: { ...restless, means: { powerCut: 1500, kill: 1500, cutBoth: 800 } },
     plant: () => replaceMethod(RaftLog.prototype, "has", () => () => true),
   },
   {
     name: "answered-before-commit",
     seed: 5,
-    what: "a change is answered, here or to whoever sent it on, once it is proposed",
+    what: "a change is acknowledged when it's proposed, not when it's committed",
     provoke: { ...restless, ...slow, means: { cutBoth: 2_000, cutFrom: 2_000 } },
     plant: () => replaceGetter(Proposer.prototype, "answered", (proposer) => proposer.proposed),
   },
   {
     name: "gone-brokers-stay",
     seed: 1,
-    what: "a broker that is gone is never fenced, and goes on to be told of as leader",
+    what: "a dead broker is never fenced and is still advertised as leader",
     provoke: { ...restless, means: { kill: 5_000 } },
     plant: () => {
       const mends = [
@@ -94,7 +95,7 @@ export const clusterBugs: readonly ClusterBug[] = [
   {
     name: "old-registration-taken",
     seed: 1,
-    what: "a broker that starts anew is told that its former registration will do",
+    what: "a restarted broker keeps its previous registration",
     provoke: { ...restless, means: { kill: 5_000 } },
     plant: () => {
       const known = new Set<number>();

@@ -1,4 +1,4 @@
-// Known bugs of compaction, planted like the others (planted-bugs.ts).
+// Planted bugs in log compaction.
 
 import { success } from "../../../protocol/src/base/outcome.ts";
 import { ChunkReader } from "../../../src/storage/compaction/chunk-reader.ts";
@@ -9,13 +9,13 @@ import type { PlantedBug } from "./single-node.ts";
 import { replaceMethod } from "../core/replace-method.ts";
 import { neverDone, pathOf, spoiltDisk } from "../faults/faulty-disk.ts";
 
-/** As a `.cleaned` file becomes what counts. */
+/** Renaming a `.cleaned` file to `.swap` commits it. */
 const isSwap = (path: string): boolean => path.endsWith(".log.swap");
 
 export const compactionBugs: readonly PlantedBug[] = [
   {
     name: "last-value-of-a-key-lost",
-    what: "the record at every eighth offset goes as if a later one had its key",
+    what: "compaction drops the record at every eighth offset as if it were superseded",
     provoke: { faults: {}, compacted: true },
     plant: () =>
       replaceMethod(
@@ -29,7 +29,7 @@ export const compactionBugs: readonly PlantedBug[] = [
   },
   {
     name: "older-value-of-a-key-kept",
-    what: "the map of keys keeps the first offset of a key it meets, not the last",
+    what: "the key map keeps a key's first offset instead of its last",
     provoke: { faults: {}, compacted: true },
     plant: () =>
       replaceMethod(
@@ -43,7 +43,7 @@ export const compactionBugs: readonly PlantedBug[] = [
   },
   {
     name: "swap-before-sync",
-    what: "a compacted segment takes the place of the old ones before it is on disk",
+    what: "a compacted segment replaces the old ones before it's synced",
     provoke: { faults: { powerCut: 250 }, compacted: true },
     spoil: ({ disk }, { life }) => ({
       disk: spoiltDisk(disk, (request, done) => {
@@ -54,14 +54,14 @@ export const compactionBugs: readonly PlantedBug[] = [
   },
   {
     name: "swap-not-durable",
-    what: "old segments go before the name of the one in their place is on disk",
+    what: "old segments are deleted before their replacement's name is synced",
     provoke: {
       faults: { powerCut: 600 },
       compacted: true,
       broker: { "log.cleaner.backoff.ms": "100" },
     },
     spoil: ({ disk }, { life }) => {
-      // Of its directory, until the swap is done.
+      // Directory syncs to skip until the swap is complete.
       let syncsLeftOut = 0;
       return {
         disk: spoiltDisk(disk, (request, done, pass) => {
@@ -70,7 +70,7 @@ export const compactionBugs: readonly PlantedBug[] = [
             syncsLeftOut -= 1;
             return neverDone(life, done);
           } else if (request.operation === "rename" && pathOf(request).endsWith(".deleted")) {
-            // And they go at once, for good.
+            // Delete the old segments immediately, so that recovery can't fall back on them.
             pass({ operation: "unlink", args: { path: request.args.from } }, () => {
               done(success(null));
             });
@@ -83,7 +83,7 @@ export const compactionBugs: readonly PlantedBug[] = [
   },
   {
     name: "tombstones-go-too-soon",
-    what: "the second pass of compaction takes tombstones away, whatever delete.retention.ms says",
+    what: "the second compaction pass removes tombstones, ignoring delete.retention.ms",
     provoke: { faults: {}, compacted: true },
     plant: () =>
       replaceMethod(
@@ -97,7 +97,7 @@ export const compactionBugs: readonly PlantedBug[] = [
   },
   {
     name: "pass-never-ends",
-    what: "a pass of compaction waits for a sync that nobody answers",
+    what: "a compaction pass waits for a sync that never completes",
     provoke: { faults: {}, compacted: true },
     spoil: ({ disk }) => ({
       disk: spoiltDisk(disk, (request) => {
@@ -107,7 +107,7 @@ export const compactionBugs: readonly PlantedBug[] = [
   },
   {
     name: "cleaned-again-and-again",
-    what: "nobody notes how far a log has been compacted",
+    what: "compaction never records how far it has cleaned a log",
     provoke: { faults: {}, compacted: true },
     plant: () =>
       replaceMethod(

@@ -1,5 +1,5 @@
-// Planted bugs of one kind: a node or its controller trusts a disk that doesn't hold what was last written to it, or never
-// trusts it again.
+// Planted bugs in disk handling: a node or the controller trusts a disk that lost writes, or never
+// trusts a repaired disk again.
 
 import { assignDirectories } from "../../../src/actors/controller/operations/assign-directories.ts";
 import { registerBroker } from "../../../src/actors/controller/operations/register-broker.ts";
@@ -59,14 +59,14 @@ export const diskBugs: readonly ClusterBug[] = [
   {
     name: "old-copy-trusted",
     seed: 2,
-    what: "a clean stop is believed without looking which run of the broker it ended",
+    what: "a clean shutdown is trusted without checking which run of the broker it ended",
     provoke: { ...three, directories: 1, means: restoring },
     plant: () => registeringAs((_, args) => ({ ...args, directories: undefined })),
   },
   {
     name: "restored-voter-votes",
     seed: 4,
-    what: "a voter that was restored from a backup votes as if it had forgotten nothing",
+    what: "a voter restored from a backup votes as if it had lost nothing",
     provoke: { ...three, directories: 1, administrators: 2, means: { ...restoring, kill: 2_500 } },
     spoil: ({ disk }, { life }) => ({
       disk: spoiltDisk(disk, (request, done) => {
@@ -78,7 +78,7 @@ export const diskBugs: readonly ClusterBug[] = [
   {
     name: "empty-disk-taken-for-the-old",
     seed: 3,
-    what: "replicas of a replaced disk count as complete",
+    what: "replicas on a replaced disk are treated as complete",
     provoke: { ...three, means: { replaceDirectory: 3_000, restart: 1_500 } },
     plant: () =>
       registeringAs(({ image }, { broker }) => {
@@ -91,7 +91,7 @@ export const diskBugs: readonly ClusterBug[] = [
   {
     name: "replaced-disk-stays-out",
     seed: 1,
-    what: "the controller never learns where the replicas of a replaced disk lie now",
+    what: "the controller never learns the new directory of a replaced disk's replicas",
     provoke: { ...three, means: { replaceDirectory: 5_000 } },
     plant: () =>
       replaceMethod(
@@ -105,7 +105,7 @@ export const diskBugs: readonly ClusterBug[] = [
   {
     name: "returning-disk-refused",
     seed: 1,
-    what: "a node doesn't start when a disk returns whose replicas it has copied again",
+    what: "a node won't start when a disk returns whose replicas it has already copied again",
     provoke: { ...three, means: { dropDirectory: 5_000 } },
     plant: () =>
       replaceMethod(
@@ -137,14 +137,14 @@ export const diskBugs: readonly ClusterBug[] = [
   {
     name: "full-disk-acknowledges",
     seed: 1,
-    what: "a write that didn't fit on the disk counts as written",
+    what: "a write that didn't fit on the disk is reported as successful",
     provoke: { ...three, means: { fullDisk: 2_500 } },
     spoil: ignoringFailedWrites("ENOSPC"),
   },
   {
     name: "read-only-disk-acknowledges",
     seed: 1,
-    what: "a write to a disk that has turned read-only counts as written",
+    what: "a write to a disk that turned read-only is reported as successful",
     provoke: { ...three, means: { readOnlyDirectory: 2_500 } },
     spoil: ignoringFailedWrites("EROFS"),
   },

@@ -1,5 +1,5 @@
-// Known bugs of groups, planted like the others (planted-bugs.ts). Most spoil a group's actor at its
-// doors: what it hears, what it answers, what it is given when it comes to life.
+// Planted bugs in consumer groups. Most wrap the group actor and change its requests, its replies
+// or its initial state.
 
 import { Journal } from "../../../src/actors/coordinator/journal.ts";
 import type { CoordinatorRecord, StoredRecord } from "../../../src/actors/coordinator/records.ts";
@@ -15,13 +15,13 @@ type Create = typeof groupActor.create;
 type Group = ReturnType<Create>;
 type Outbox = Parameters<Create>[1];
 
-/** Offsets have the first two types of keys. */
+/** Key types 0 and 1 are offset commits. */
 const isOffset = ({ key }: CoordinatorRecord): boolean => key[0] === 0 && key[1]! <= 1;
 
 export const groupBugs: readonly PlantedBug[] = [
   {
     name: "commit-before-it-is-kept",
-    what: "a commit is answered at once and written with the next one",
+    what: "an offset commit is acknowledged immediately but only written with the next one",
     provoke: { faults: { kill: 400 }, grouped: "classic" },
     plant: () => {
       const late = new WeakMap<Journal, readonly CoordinatorRecord[]>();
@@ -45,7 +45,7 @@ export const groupBugs: readonly PlantedBug[] = [
   },
   {
     name: "old-generation-taken",
-    what: "a commit counts as one of the newest generation, whatever it says",
+    what: "an offset commit from an old generation is accepted",
     provoke: { faults: {}, grouped: "classic" },
     plant: () => {
       const newest = new Map<object, { memberId: string; generationId: number }>();
@@ -70,7 +70,7 @@ export const groupBugs: readonly PlantedBug[] = [
   },
   {
     name: "heartbeats-do-not-count",
-    what: "a heartbeat is answered and the member's session goes on to its end",
+    what: "a heartbeat succeeds but doesn't extend the member's session",
     provoke: { faults: {}, grouped: "classic" },
     plant: () =>
       spoilGroups({
@@ -81,7 +81,7 @@ export const groupBugs: readonly PlantedBug[] = [
   },
   {
     name: "member-lost-in-replay",
-    what: "a group comes to life without the last of its members",
+    what: "a group is loaded without its last member",
     provoke: { faults: {}, grouped: "classic" },
     plant: () =>
       spoilGroups({
@@ -93,7 +93,7 @@ export const groupBugs: readonly PlantedBug[] = [
   },
   {
     name: "offsets-gone-too-soon",
-    what: "offsets of a group that lives are taken for too old",
+    what: "the offsets of an active group expire",
     provoke: {
       faults: {},
       grouped: "classic",
@@ -115,7 +115,7 @@ export const groupBugs: readonly PlantedBug[] = [
   },
   {
     name: "assignment-of-another",
-    what: "now and then a member is given what the one before it was given",
+    what: "a member sometimes receives the previous member's assignment",
     provoke: { faults: {}, grouped: "classic" },
     plant: () => {
       let count = 0;
@@ -132,7 +132,7 @@ export const groupBugs: readonly PlantedBug[] = [
   },
   {
     name: "revocation-not-awaited",
-    what: "what a member is to give up counts as given up with its next heartbeat",
+    what: "partitions are treated as revoked at the next heartbeat, without confirmation",
     provoke: { faults: {}, grouped: "consumer" },
     plant: () => {
       const told = new Map<string, Told["assignment"]>();
@@ -156,7 +156,7 @@ type Settle = (errorCode: ErrorCode) => void;
 
 type Spoil = {
   readonly settings?: (settings: GroupActorSettings) => GroupActorSettings;
-  /** What to answer instead; undefined: as it is. */
+  /** Returns a replacement for the reply, or undefined to keep it. */
   readonly reply?: (out: Outbox, value: unknown) => unknown;
   readonly handlers?: (group: Group, out: Outbox) => Partial<Group>;
 };

@@ -1,5 +1,5 @@
-// Known bugs of Raft implementations, planted in the steps of whole nodes: a state that is bent before a
-// step, an event that is told too soon or not as it was, effects that are changed on their way.
+// Known bugs from other Raft implementations, planted around each step of the Raft core. They
+// change the state before the step, the event, or the resulting effects.
 
 import { voterOf } from "../../../src/actors/raft-node/core/voters.ts";
 import type { RaftEffect, RaftEvent, RaftState } from "../../../src/actors/raft-node/core/state.ts";
@@ -41,7 +41,7 @@ const deadly = { powerCut: 1_000, kill: 2_000 };
 const parted = { cutBoth: 1_500, cutFrom: 2_000, cutTo: 2_000, pause: 3_000 };
 const three = { nodes: 3, snapshotBytes: 20_000_000 };
 
-/** What followed an append that comes once more is cut off, and appended again up to where it ends. */
+/** Handles a duplicate append by truncating the log at its start and appending it again. */
 function cutOffAfter(state: RaftState, event: Received, step: Step): readonly RaftEffect[] {
   const { message } = event;
   if (message.kind !== "append" || message.batches.length === 0) return step(event);
@@ -67,7 +67,7 @@ export const raftBugs: readonly ClusterBug[] = [
   {
     name: "vote-not-synced",
     seed: 1,
-    what: "the vote is told of before it is on disk, so that a power cut lets it be given twice",
+    what: "a vote is sent before it's on disk, so a node can vote twice after a power cut",
     provoke: { ...three, means: deadly },
     spoil: ({ disk }, { life }) => ({
       disk: spoiltDisk(disk, (request, done) => {
@@ -79,7 +79,7 @@ export const raftBugs: readonly ClusterBug[] = [
   {
     name: "older-term-by-count",
     seed: 1,
-    what: "an entry of an older term is committed because a majority has it (Raft, figure 8)",
+    what: "an entry from an older term is committed because a majority has it (Raft, figure 8)",
     provoke: { ...three, means: { ...deadly, ...parted } },
     plant: whenLeading((role) => {
       role.termStart = 0;
@@ -88,7 +88,7 @@ export const raftBugs: readonly ClusterBug[] = [
   {
     name: "read-by-lease",
     seed: 15,
-    what: "a leader answers a read without asking whether it still leads",
+    what: "a leader serves a read without confirming that it still leads",
     provoke: { ...three, electionMs: [10_000, 300, 300], topics: 2, means: parted },
     plant: spoilSteps((state, event, step) => {
       const { role, highWatermark } = state;
@@ -99,7 +99,7 @@ export const raftBugs: readonly ClusterBug[] = [
   {
     name: "synced-too-soon",
     seed: 1,
-    what: "a follower says that it has on disk what it has only written",
+    what: "a follower reports entries as synced when it has only written them",
     provoke: { ...three, syncMs: 10, means: deadly },
     plant: spoilSteps((state, event, step) => {
       const effects = step(event);
@@ -111,7 +111,7 @@ export const raftBugs: readonly ClusterBug[] = [
   {
     name: "leader-counts-unsynced",
     seed: 1,
-    what: "a leader counts itself for what it has not synced (etcd 14370)",
+    what: "a leader counts its own unsynced entries toward the majority (etcd 14370)",
     provoke: { ...three, syncMs: 10, means: deadly },
     plant: whenLeading((_, state) => {
       state.durableEnd = state.log.end;
@@ -120,7 +120,7 @@ export const raftBugs: readonly ClusterBug[] = [
   {
     name: "voters-too-early",
     seed: 1,
-    what: "a new leader changes who votes before it has committed anything (Ongaro, 2015)",
+    what: "a new leader changes the voters before it has committed anything (Ongaro, 2015)",
     provoke: { ...three, means: { ...deadly, ...parted } },
     plant: whenLeading((role) => {
       role.announced = true;
@@ -129,7 +129,7 @@ export const raftBugs: readonly ClusterBug[] = [
   {
     name: "stale-append-truncates",
     seed: 14,
-    what: "an append that comes late cuts off what followed it (redpanda 17895)",
+    what: "a late append truncates the entries after it (redpanda 17895)",
     provoke: {
       ...three,
       stragglersPerMille: 300,
@@ -146,7 +146,7 @@ export const raftBugs: readonly ClusterBug[] = [
   {
     name: "snapshot-without-voters",
     seed: 1,
-    what: "a snapshot does not say who votes",
+    what: "a snapshot omits the voters",
     provoke: { ...three, snapshotBytes: 300, means: { kill: 1_500 } },
     plant: () =>
       replaceMethod(
@@ -161,7 +161,7 @@ export const raftBugs: readonly ClusterBug[] = [
   {
     name: "any-log-wins",
     seed: 2,
-    what: "whoever asks gets the vote, whatever its log lacks",
+    what: "a candidate gets the vote even if its log is behind",
     provoke: { ...three, means: { ...deadly, ...parted } },
     plant: spoilSteps((_, event, step) => {
       if (event.event !== "received") return step(event);
@@ -173,7 +173,7 @@ export const raftBugs: readonly ClusterBug[] = [
   {
     name: "lost-disk-votes",
     seed: 1,
-    what: "a node that came back without its disk still has the say of the one it was",
+    what: "a node that lost its disk still votes under its old identity",
     provoke: { ...three, means: { wipe: 4_000, ...parted } },
     plant: spoilSteps((state, event, step) => {
       if (event.event !== "received") return step(event);
@@ -184,7 +184,7 @@ export const raftBugs: readonly ClusterBug[] = [
   {
     name: "deaf-leader-stays",
     seed: 3,
-    what: "a leader that hears no majority goes on to lead (Cloudflare, 2020)",
+    what: "a leader that can't reach a majority keeps leading (Cloudflare, 2020)",
     provoke: { ...three, means: { cutTo: 3_000 } },
     plant: whenLeading((role) => {
       for (const progress of role.progress.values()) progress.isActive = true;

@@ -1,4 +1,4 @@
-// Known bugs of replicated partitions, planted in leaders, followers and the controller of whole nodes.
+// Planted bugs in partition replication: in leaders, followers and the controller.
 
 import { LeadershipCheck } from "../../../src/actors/front-door/leadership-check.ts";
 import { alterPartition } from "../../../src/actors/controller/operations/alter-partition.ts";
@@ -30,7 +30,7 @@ const three = { nodes: 3, snapshotBytes: 20_000_000, administrators: 0, producer
 const deadly = { kill: 1_500, powerCut: 2_500 };
 const parted = { cutBoth: 1_500, cutTo: 2_000, cutFrom: 2_000 };
 
-/** What is in the log from `end` on is gone, as after any truncation. */
+/** Removes everything from offset `end` onward, like a regular truncation. */
 function* truncate({ replica, flusher }: PartitionParts, end: number): Routine<void> {
   const { log } = replica;
   if (!replica.isHealthy || end >= log.logEndOffset) return;
@@ -47,7 +47,7 @@ export const replicaBugs: readonly ClusterBug[] = [
   {
     name: "truncated-to-high-watermark",
     seed: 1,
-    what: "a follower cuts its log off at the high watermark that it knows (KIP-101)",
+    what: "a follower truncates its log to its own high watermark (KIP-101)",
     provoke: { ...three, means: deadly },
     plant: () => {
       const truncatedIn = new WeakMap<Replica, number>();
@@ -68,7 +68,7 @@ export const replicaBugs: readonly ClusterBug[] = [
   {
     name: "acknowledged-by-the-leader-alone",
     seed: 1,
-    what: "acks=all is answered before those in sync have the record",
+    what: "acks=all is acknowledged before the in-sync replicas have the record",
     provoke: { ...three, means: deadly },
     plant: () =>
       replaceMethod(Leadership.prototype, "highWatermark", () => (ownEnd: number) => ownEnd),
@@ -76,7 +76,7 @@ export const replicaBugs: readonly ClusterBug[] = [
   {
     name: "stale-change-taken",
     seed: 1,
-    what: "changes of the in-sync set that the partition has outrun are made, and add a replica again",
+    what: "the controller applies stale in-sync set changes, which add a replica back",
     provoke: { ...three, means: deadly },
     plant: () =>
       replaceMethod(
@@ -91,7 +91,8 @@ export const replicaBugs: readonly ClusterBug[] = [
             const made = plan(context, args, brokers);
             const { topicId, newIsr } = args.partitions[0]!;
             const isAltered = new Set(args.partitions.map(({ index }) => index));
-            // Who comes back to one partition comes back to the others as well, by changes of before.
+            // When a replica rejoins one partition, stale changes add it to the other partitions
+            // too.
             const others = (image.topicById(topicId)?.partitions ?? []).filter(
               ({ leader, partitionId }) => leader >= 0 && !isAltered.has(partitionId),
             );
@@ -110,7 +111,7 @@ export const replicaBugs: readonly ClusterBug[] = [
   {
     name: "unclean-taken-for-clean",
     seed: 1,
-    what: "who stopped uncleanly stays in sync, though it may lack the end of its log",
+    what: "a replica stays in sync after an unclean shutdown, though its log may be incomplete",
     provoke: {
       ...three,
       replication: { ...replication, flushPolicy: "auto" },
@@ -130,7 +131,7 @@ export const replicaBugs: readonly ClusterBug[] = [
   {
     name: "kill-taken-for-power-cut",
     seed: 59,
-    what: "who was killed counts as lacking the end of its log, and who lost power may lead in its place",
+    what: "a killed node is treated as having lost data, so one that lost power may lead instead",
     provoke: {
       ...three,
       producers: 6,
@@ -155,7 +156,7 @@ export const replicaBugs: readonly ClusterBug[] = [
   {
     name: "follower-counts-unsynced",
     seed: 1,
-    what: "a follower says that it has what it has not synced, under flush policy group",
+    what: "a follower acknowledges unsynced records under flush policy group",
     provoke: { ...three, syncMs: 10, means: deadly },
     plant: () =>
       replaceMethod(
@@ -170,7 +171,7 @@ export const replicaBugs: readonly ClusterBug[] = [
   {
     name: "late-append-cuts",
     seed: 4,
-    what: "an append that comes once more cuts off what followed it",
+    what: "a duplicate append truncates the records after it",
     provoke: { ...three, means: deadly },
     plant: () =>
       replaceMethod(
@@ -187,7 +188,7 @@ export const replicaBugs: readonly ClusterBug[] = [
               appends += 1;
               const { from, batches, leaderEpoch } = message;
               if (batches.length === 0 || appends % 10 !== 0) return;
-              // The stream breaks, and what was on its way on the old one comes behind the next few.
+              // Simulates a broken stream whose in-flight append arrives after the next few.
               parts.replica.out.run(again(parts, leaderEpoch, from + 1));
             };
             return partition;
@@ -197,7 +198,7 @@ export const replicaBugs: readonly ClusterBug[] = [
   {
     name: "eligible-forgotten",
     seed: 1,
-    what: "who leaves the in-sync set below min.insync.replicas is not remembered as eligible (KIP-966)",
+    what: "a replica that leaves the in-sync set below min.insync.replicas isn't kept eligible (KIP-966)",
     provoke: { ...three, means: parted },
     plant: () =>
       replaceMethod(
@@ -214,7 +215,7 @@ export const replicaBugs: readonly ClusterBug[] = [
   {
     name: "epoch-begins-too-early",
     seed: 3,
-    what: "a new leader's epoch begins at the high watermark and not at the end of its log (KIP-279)",
+    what: "a new leader's epoch starts at the high watermark instead of the log end (KIP-279)",
     provoke: { ...three, means: deadly },
     plant: () => {
       const states = new WeakMap<LeaderEpochCache, Replica>();
@@ -263,7 +264,7 @@ export const replicaBugs: readonly ClusterBug[] = [
   {
     name: "proposed-member-not-counted",
     seed: 14,
-    what: "while a larger in-sync set is proposed, the leader counts the smaller one",
+    what: "the leader uses the old in-sync set while a larger one is proposed",
     provoke: { ...three, latencyMs: 10, producers: 12, means: { slowDisk: 1_000, kill: 2_000 } },
     plant: () =>
       replaceMethod(
@@ -282,7 +283,7 @@ export const replicaBugs: readonly ClusterBug[] = [
   {
     name: "log-kept-after-unclean-stop",
     seed: 2,
-    what: "a leader never tells a follower where their logs part, and so it keeps its own",
+    what: "a leader never reports where a follower's log diverges, so the follower keeps it",
     provoke: { ...three, means: { ...deadly, ...parted } },
     plant: () =>
       replaceMethod(LeaderEpochCache.prototype, "endOffsetFor", () => (epoch: number) => ({
@@ -293,7 +294,7 @@ export const replicaBugs: readonly ClusterBug[] = [
   {
     name: "producers-lost-at-failover",
     seed: 1,
-    what: "a follower does not note the sequences of producers, and leads without them",
+    what: "a follower becomes leader without the producers' sequence numbers",
     provoke: { ...three, latencyMs: 10, means: { ...deadly, ...parted } },
     plant: () =>
       replaceMethod(
@@ -312,14 +313,14 @@ export const replicaBugs: readonly ClusterBug[] = [
   {
     name: "serves-after-a-standstill",
     seed: 8,
-    what: "a leader that stood still goes on serving before it has asked who leads by now",
+    what: "a leader resumes serving after a pause without confirming that it still leads",
     provoke: { ...three, hasWitness: true, means: { pause: 2_000 } },
     plant: () => replaceGetter(LeadershipCheck.prototype, "isConfirmed", () => true),
   },
   {
     name: "high-watermark-goes-back",
     seed: 1,
-    what: "a consumer is now and then told a high watermark of before",
+    what: "a fetch sometimes returns an old high watermark",
     provoke: { ...three, hasWitness: true, means: deadly },
     plant: () => {
       let told = 0;
@@ -343,7 +344,7 @@ export const replicaBugs: readonly ClusterBug[] = [
   {
     name: "joins-before-it-has-all",
     seed: 1,
-    what: "a follower joins the in-sync set before it has what was acknowledged",
+    what: "a follower joins the in-sync set before it has all acknowledged records",
     provoke: { ...three, latencyMs: 10, means: { ...deadly, ...parted } },
     plant: () => replaceMethod(Leadership.prototype, "mayJoin", () => () => true),
   },

@@ -1,4 +1,4 @@
-// Bugs planted in the runtime that all actors stand on.
+// Planted bugs in the infrastructure under the actors: scheduling, shared buffers and retries.
 
 import { Lifecycle } from "../../../src/actors/partition/lifecycle.ts";
 import { LentBuffers } from "../../../src/base/lent-buffers.ts";
@@ -14,7 +14,7 @@ type CarryOutNote = (this: Worker, cell: Cell, note: Note) => void;
 export const runtimeBugs: readonly PlantedBug[] = [
   {
     name: "routine-overtakes-turn",
-    what: "a routine begins while notes of the turn that began it are still to be carried out",
+    what: "a routine starts before the remaining notes of its turn are carried out",
     provoke: { faults: {}, pipeliners: 1 },
     plant: () =>
       replaceMethod(Worker.prototype, "carryOutNote", (kept: CarryOutNote): CarryOutNote => {
@@ -26,36 +26,36 @@ export const runtimeBugs: readonly PlantedBug[] = [
   },
 ];
 
-// Bugs planted where the buffers of reads go from hand to hand: among the readers of one log, and between
-// workers. The simulated disk overwrites what nobody holds, and the simulated links what has moved.
+// The disk twin overwrites released buffers and the links twin overwrites transferred ones, which
+// exposes these.
 
 export const bufferBugs: readonly PlantedBug[] = [
   {
     name: "read-again-too-soon",
-    what: "a buffer counts as free when the first of its readers has no more use for it",
+    what: "a shared buffer is reused as soon as its first reader is done",
     provoke: { faults: {}, crowd: 10 },
     plant: () => replaceMethod(LentBuffers.prototype, "retain", () => () => {}),
   },
   {
     name: "moved-from-under-others",
-    what: "what many readers share moves to another worker with one of them",
+    what: "a buffer that several readers share is transferred to another worker",
     provoke: { faults: {}, crowd: 10, workers: 2 },
     plant: () => replaceMethod(SharedReads.prototype, "isShared", () => () => false),
   },
 ];
 
-// Planted bugs that take what passes for final: planted-bugs.ts has the rest.
+// Bugs that treat a transient failure as permanent.
 
 export const passingBugs: readonly PlantedBug[] = [
   {
     name: "shortage-taken-for-final",
-    what: "a file operation for which no descriptor was free is not tried again",
+    what: "a file operation that ran out of file descriptors isn't retried",
     provoke: { faults: { shortage: 300 } },
     plant: () => replaceMethod(DiskRetrier.prototype, "isTransient", () => () => false),
   },
   {
     name: "opened-once",
-    what: "a partition for which there was no room stays closed when there is",
+    what: "a partition that failed to open on a full disk stays closed after space is freed",
     provoke: { faults: { diskFull: 20 }, grouped: "classic" },
     plant: () => replaceMethod(Lifecycle.prototype, "reopenLater", () => () => {}),
   },

@@ -1,6 +1,4 @@
-// Known bugs, planted to see whether the simulator finds them. Each spoils a node from outside: a port
-// that misbehaves, or one method of a production class that does something else for the length of a
-// run. Production code has no hook for any of it.
+// Planted bugs for single-node worlds: those in storage and the ports, and the list of all others.
 
 import { ConsumerWatches } from "../../../src/actors/partition/watches.ts";
 import { success } from "../../../protocol/src/base/outcome.ts";
@@ -34,19 +32,19 @@ type Visible = { readonly offset: number; readonly bytes: number };
 export type Provocation = {
   readonly faults: Partial<Record<FaultName, number>>;
   readonly workers?: number;
-  /** Nothing is synced but what the system syncs by itself. */
+  /** Only the operating system's own writeback syncs files. */
   readonly unsynced?: boolean;
   /** Every topic is compacted. */
   readonly compacted?: boolean;
-  /** One group of three restless members; without, there is none. */
+  /** Adds one group with three members that often join and leave. Default: no groups. */
   readonly grouped?: "classic" | "consumer";
-  /** So many consumers alike, more than there are others. */
+  /** Number of identical consumers to add. */
   readonly crowd?: number;
   readonly retellers?: number;
   readonly pipeliners?: number;
   readonly administrators?: number;
   readonly broker?: Readonly<Record<string, string>>;
-  /** Nobody but clients that use transactions, in this way where the seed would have it otherwise. */
+  /** Runs only transactional clients, with these overrides for the seed's settings. */
   readonly transactions?: Partial<TransactionDraw>;
 };
 
@@ -55,11 +53,11 @@ export type BugContext = { readonly life: Life; readonly prng: Prng };
 export type PlantedBug = {
   readonly name: string;
   readonly what: string;
-  /** A world in which it shows soon: for a quick look. The zoo itself takes worlds as they come. */
+  /** World in which the bug shows up quickly, for tests. `--zoo` uses unmodified worlds. */
   readonly provoke: Provocation;
-  /** Ports of one incarnation of a worker, instead of those it would have had. */
+  /** Returns replacements for the ports of one worker incarnation. */
   readonly spoil?: (ports: WorkerPorts, context: BugContext) => Partial<WorkerPorts>;
-  /** Spoils production classes; answers how to mend them. */
+  /** Patches production classes. Returns a function that undoes the patch. */
   readonly plant?: () => () => void;
 };
 
@@ -69,7 +67,7 @@ const isLog = (path: string): boolean =>
 export const plantedBugs: readonly PlantedBug[] = [
   {
     name: "ack-before-sync",
-    what: "what has been written is acknowledged while its sync is still under way",
+    what: "a write is acknowledged while its sync is still in progress",
     provoke: { faults: { powerCut: 100 } },
     spoil: ({ disk }, { life }) => ({
       disk: spoiltDisk(disk, (request, done, pass) => {
@@ -81,7 +79,7 @@ export const plantedBugs: readonly PlantedBug[] = [
   },
   {
     name: "sync-that-does-nothing",
-    what: "syncs of log files are answered and not carried out",
+    what: "syncs of log files report success without syncing",
     provoke: { faults: { powerCut: 300 } },
     spoil: ({ disk }, { life }) => ({
       disk: spoiltDisk(disk, (request, done) => {
@@ -91,7 +89,7 @@ export const plantedBugs: readonly PlantedBug[] = [
   },
   {
     name: "names-not-synced",
-    what: "a new file's name is never made durable",
+    what: "a new file's directory entry is never synced",
     provoke: { faults: { powerCut: 300 } },
     spoil: ({ disk }, { life }) => ({
       disk: spoiltDisk(disk, ({ operation }, done) => {
@@ -101,13 +99,13 @@ export const plantedBugs: readonly PlantedBug[] = [
   },
   {
     name: "ack-before-name",
-    what: "what is in a new file is acknowledged while the sync of its name is still under way",
+    what: "records in a new file are acknowledged before its directory entry is synced",
     provoke: { faults: { powerCut: 300 } },
     plant: () => replaceGetter(Log.prototype, "namedEnd", () => Infinity),
   },
   {
     name: "eio-retried",
-    what: "a sync that failed is tried again, and the second answer believed",
+    what: "a failed sync is retried, and the second result is trusted",
     provoke: { faults: { diskError: 150, powerCut: 700 } },
     spoil: ({ disk }) => ({
       disk: spoiltDisk(disk, (request, done, pass) => {
@@ -122,7 +120,7 @@ export const plantedBugs: readonly PlantedBug[] = [
   },
   {
     name: "short-write-believed",
-    what: "a write that was cut short by a full disk counts as whole",
+    what: "a short write on a full disk is treated as complete",
     provoke: { faults: { diskFull: 200 } },
     spoil: ({ disk }) => ({
       disk: spoiltDisk(disk, (request, done, pass) => {
@@ -135,7 +133,7 @@ export const plantedBugs: readonly PlantedBug[] = [
   },
   {
     name: "torn-tail-kept",
-    what: "recovery takes a torn tail for damage and goes on behind it",
+    what: "recovery mistakes a torn tail for corruption and continues past it",
     provoke: { faults: { powerCut: 250 } },
     plant: () =>
       // oxlint-disable-next-line require-yield
@@ -150,7 +148,7 @@ export const plantedBugs: readonly PlantedBug[] = [
   },
   {
     name: "recovery-cuts-too-much",
-    what: "recovery takes the last bytes of a good log for torn",
+    what: "recovery mistakes the last bytes of an intact log for a torn write",
     provoke: { faults: { kill: 300 } },
     plant: () =>
       replaceMethod(
@@ -168,7 +166,7 @@ export const plantedBugs: readonly PlantedBug[] = [
   },
   {
     name: "clean-mark-kept",
-    what: "the mark of a clean stop is not removed at the start",
+    what: "the clean shutdown marker isn't removed at startup",
     provoke: { faults: { restart: 400, powerCut: 600 }, unsynced: true, workers: 1 },
     spoil: ({ disk }, { life }) => ({
       disk: spoiltDisk(disk, (request, done) => {
@@ -180,7 +178,7 @@ export const plantedBugs: readonly PlantedBug[] = [
   },
   {
     name: "recovery-point-too-far",
-    what: "the recovery point is noted further than what was synced",
+    what: "the recovery point is checkpointed beyond the synced offset",
     provoke: { faults: { powerCut: 300 } },
     spoil: ({ disk }) => ({
       disk: spoiltDisk(disk, (request, done, pass) => {
@@ -204,7 +202,7 @@ export const plantedBugs: readonly PlantedBug[] = [
   },
   {
     name: "log-start-not-kept",
-    what: "the checkpoint of log starts is never replaced",
+    what: "the log start offset checkpoint is never updated",
     provoke: { faults: { kill: 300 }, administrators: 1 },
     spoil: ({ disk }, { life }) => ({
       disk: spoiltDisk(disk, (request, done) => {
@@ -215,7 +213,7 @@ export const plantedBugs: readonly PlantedBug[] = [
   },
   {
     name: "index-off-by-one",
-    what: "a lookup in the offset index answers with the entry after the right one",
+    what: "an offset index lookup returns the entry after the right one",
     provoke: { faults: {} },
     plant: () =>
       replaceMethod(
@@ -230,7 +228,7 @@ export const plantedBugs: readonly PlantedBug[] = [
   },
   {
     name: "duplicate-window-of-four",
-    what: "four batches of a producer are remembered instead of five",
+    what: "a partition remembers four batches per producer instead of five",
     provoke: { faults: {}, retellers: 2 },
     plant: () =>
       replaceMethod(
@@ -248,19 +246,19 @@ export const plantedBugs: readonly PlantedBug[] = [
   },
   {
     name: "stale-producer-epoch-taken",
-    what: "a batch of an older producer epoch is appended",
+    what: "a batch with an old producer epoch is appended",
     provoke: { faults: {}, retellers: 2 },
     plant: () => tolerate(INVALID_PRODUCER_EPOCH),
   },
   {
     name: "sequence-gap-taken",
-    what: "a batch out of its producer's order is appended",
+    what: "a batch with an out-of-order sequence number is appended",
     provoke: { faults: { resetConnection: 100 } },
     plant: () => tolerate(OUT_OF_ORDER_SEQUENCE_NUMBER),
   },
   {
     name: "lost-wake-up",
-    what: "a parked fetch is now and then not told that there is more to read",
+    what: "a parked fetch sometimes isn't woken when records arrive",
     provoke: { faults: {} },
     plant: () => {
       let count = 0;
@@ -278,7 +276,7 @@ export const plantedBugs: readonly PlantedBug[] = [
   },
   {
     name: "answers-out-of-order",
-    what: "now and then two answers on one connection change places",
+    what: "two responses on one connection sometimes swap places",
     provoke: { faults: {} },
     spoil: ({ sockets }, { life, prng }) => ({
       sockets: {
@@ -294,7 +292,7 @@ export const plantedBugs: readonly PlantedBug[] = [
   },
   {
     name: "timer-that-never-fires",
-    what: "one timer in ten is forgotten",
+    what: "one timer in ten never fires",
     provoke: { faults: {} },
     spoil: ({ clock }, { prng }) => ({
       clock: {
@@ -334,7 +332,7 @@ export const plantedBugs: readonly PlantedBug[] = [
   ...passingBugs,
 ];
 
-/** An error of the producer check that is taken for none. */
+/** Makes the producer state check ignore one error code. */
 function tolerate(code: number): () => void {
   return replaceMethod(
     ProducerStates.prototype,
@@ -347,7 +345,7 @@ function tolerate(code: number): () => void {
   );
 }
 
-/** Keeps a write back until the next one, or a moment. */
+/** Sometimes holds a write back until the next write, or for 5 ms. */
 function swapping(connection: Connection, life: Life, prng: Prng): Connection {
   let held: readonly Uint8Array[] | undefined;
   const release = (): void => {

@@ -1,4 +1,4 @@
-// Known bugs of applications of streams, most of them under exactly-once, planted like the others (planted-cluster-bugs.ts).
+// Planted bugs in the streams library, most of them in exactly-once processing.
 
 import { Fetcher } from "../../../clients/node/src/fetcher.ts";
 import { GroupConsumer } from "../../../clients/node/src/group/group-consumer.ts";
@@ -41,7 +41,9 @@ const world = (draw: Partial<StreamsDraw> = {}, means: ClusterOdds["means"] = {}
   streams: { ...restless, ...draw },
 });
 
-/** They come back to a transaction that is over, and to a group that has not missed them. */
+/**
+ * Processes freeze for longer than the transaction timeout, but not long enough to leave the group.
+ */
 const sleepy: Partial<StreamsDraw> = { transactionMs: 300, freezeMs: 700, killMs: 0, moveMs: 0 };
 
 type Commits = ExactlyOnceProducer["commit"];
@@ -51,14 +53,14 @@ export const streamsBugs: readonly ClusterBug[] = [
   {
     name: "aborted-state-kept",
     seed: 6,
-    what: "what a task has put into its stores stays there when its transaction is aborted",
+    what: "a task keeps its store changes after its transaction aborts",
     provoke: world(sleepy),
     plant: () => replaceMethod(TaskState.prototype, "discard", () => () => {}),
   },
   {
     name: "state-before-its-transaction",
     seed: 1,
-    what: "local state is committed before anybody knows whether the transaction is",
+    what: "local state is committed before the transaction is",
     provoke: world(sleepy),
     plant: () =>
       replaceMethod(
@@ -74,7 +76,7 @@ export const streamsBugs: readonly ClusterBug[] = [
   {
     name: "stores-not-restored",
     seed: 1,
-    what: "a task begins with the state that its machine has, however old that is",
+    what: "a task starts from its local state without restoring it",
     provoke: world(),
     plant: () =>
       replaceMethod(
@@ -89,7 +91,7 @@ export const streamsBugs: readonly ClusterBug[] = [
   {
     name: "offsets-of-nobody",
     seed: 1,
-    what: "offsets are committed without the member's generation, so that one who has lost its tasks can",
+    what: "offsets are committed without a generation, so a member that lost its tasks can commit",
     provoke: world({ freezeMs: 1_500, killMs: 0, transactionMs: 10_000 }),
     plant: () =>
       replaceMethod(
@@ -105,28 +107,28 @@ export const streamsBugs: readonly ClusterBug[] = [
   {
     name: "writes-for-others",
     seed: 4,
-    what: "at least once, a process that stood still writes what it had to write, whoever has its tasks by then",
+    what: "under at-least-once, a process resumes writing after a pause, though its tasks have moved",
     provoke: world({ ...sleepy, isExactlyOnce: false, isCached: true }),
     plant: () => replaceMethod(GroupSession.prototype, "isValid", () => () => true),
   },
   {
     name: "reads-on-after-an-abort",
     seed: 4,
-    what: "the records of an aborted transaction are not read again",
+    what: "the input of an aborted transaction isn't read again",
     provoke: world(sleepy),
     plant: () => replaceMethod(ActiveTask.prototype, "startOffsetOf", () => () => undefined),
   },
   {
     name: "cache-not-emptied",
     seed: 1,
-    what: "results that wait for a commit do not leave with it",
+    what: "cached results aren't flushed on commit",
     provoke: world({ isCached: true }),
     plant: () => replaceMethod(Task.prototype, "flush", () => () => {}),
   },
   {
     name: "one-offset-too-many",
     seed: 1,
-    what: "the record after the last one that was processed counts as read",
+    what: "the committed offset skips one unprocessed record",
     provoke: world(),
     plant: () =>
       replaceMethod(
@@ -141,7 +143,7 @@ export const streamsBugs: readonly ClusterBug[] = [
   {
     name: "offsets-beside-the-transaction",
     seed: 2,
-    what: "how far a task has read is committed by itself, before its results are",
+    what: "a task commits its offsets outside the transaction, before its results",
     provoke: world(sleepy),
     plant: () =>
       replaceMethod(
@@ -159,7 +161,7 @@ export const streamsBugs: readonly ClusterBug[] = [
   {
     name: "aborted-records-read",
     seed: 1,
-    what: "records of transactions that are open, or were aborted, are read like others",
+    what: "records of open and aborted transactions are read like committed ones",
     provoke: world(sleepy),
     plant: () =>
       replaceMethod(

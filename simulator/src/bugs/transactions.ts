@@ -1,5 +1,5 @@
-// Known bugs of transactions, planted like the others (planted-bugs.ts): in coordinators, in what partitions know of
-// open and aborted transactions, and in the offsets of groups.
+// Planted bugs in transactions: in the coordinator, in a partition's record of open and aborted
+// transactions, and in group offsets.
 
 import { Journal } from "../../../src/actors/coordinator/journal.ts";
 import type { CoordinatorRecord } from "../../../src/actors/coordinator/records.ts";
@@ -24,7 +24,7 @@ type Outbox = Parameters<Create>[1];
 type AppendLate = Journal["appendLate"];
 type Check = ProducerStates["check"];
 
-/** Soon over, and with something of everything. */
+/** Short transactions with a mix of commits and aborts. */
 const busy: Partial<TransactionDraw> = {
   protocol: "new",
   versionMs: 0,
@@ -43,7 +43,7 @@ const busy: Partial<TransactionDraw> = {
 export const transactionBugs: readonly PlantedBug[] = [
   {
     name: "half-of-the-markers",
-    what: "a transaction has ended when every other of its partitions has its marker",
+    what: "a transaction completes with markers in only half of its partitions",
     provoke: { faults: {}, transactions: busy },
     plant: () =>
       replaceMethod(
@@ -60,7 +60,7 @@ export const transactionBugs: readonly PlantedBug[] = [
   },
   {
     name: "decision-forgotten-at-failover",
-    what: "a coordinator that finds a transaction about to be committed aborts it",
+    what: "a new coordinator aborts a transaction that was in PrepareCommit",
     provoke: {
       faults: { kill: 250 },
       transactions: {
@@ -83,7 +83,7 @@ export const transactionBugs: readonly PlantedBug[] = [
   },
   {
     name: "decision-before-it-is-kept",
-    what: "what becomes of a transaction is told at once and written down with the next change",
+    what: "a transaction's outcome is acknowledged immediately but only written with the next change",
     provoke: { faults: { kill: 200 }, transactions: busy },
     plant: () => {
       const late = new WeakMap<Journal, readonly CoordinatorRecord[]>();
@@ -109,7 +109,7 @@ export const transactionBugs: readonly PlantedBug[] = [
   },
   {
     name: "new-epoch-not-kept",
-    what: "a producer is told its new epoch, and nobody writes it down",
+    what: "a producer's new epoch is returned but never written",
     provoke: { faults: {}, transactions: { ...busy, abandonPerMille: 200 } },
     plant: () =>
       replaceMethod(
@@ -123,7 +123,7 @@ export const transactionBugs: readonly PlantedBug[] = [
   },
   {
     name: "earlier-end-ends-later-one",
-    what: "EndTxn ends the transaction that is open, whatever epoch it names",
+    what: "EndTxn ends the open transaction regardless of the epoch in the request",
     provoke: { faults: {}, transactions: { ...busy, latePerMille: 200 } },
     plant: () =>
       spoilTransactions({
@@ -137,7 +137,7 @@ export const transactionBugs: readonly PlantedBug[] = [
   },
   {
     name: "marker-of-old-coordinator",
-    what: "a partition takes markers of a coordinator in whose place there is another",
+    what: "a partition accepts markers from a coordinator that has been replaced",
     provoke: {
       faults: { kill: 500 },
       transactions: { ...busy, protocol: "old", latePerMille: 200 },
@@ -157,7 +157,7 @@ export const transactionBugs: readonly PlantedBug[] = [
   },
   {
     name: "epoch-not-bumped-at-time-out",
-    what: "a producer whose transaction was aborted for it keeps its epoch",
+    what: "a producer keeps its epoch after the coordinator aborts its transaction",
     provoke: { faults: {}, transactions: { ...busy, abandonPerMille: 200 } },
     plant: () =>
       spoilTransactions({
@@ -169,13 +169,13 @@ export const transactionBugs: readonly PlantedBug[] = [
   },
   {
     name: "never-timed-out",
-    what: "a transaction whose producer is gone stays open",
+    what: "an abandoned transaction never times out",
     provoke: { faults: { clientDeath: 300 }, transactions: { ...busy, abandonPerMille: 100 } },
     plant: () => spoilTransactions({ handlers: () => ({ onTimeOut: () => {} }) }),
   },
   {
     name: "late-batch-joins-next-transaction",
-    what: "a batch of an earlier epoch is taken for one of the transaction that is open",
+    what: "a batch from an earlier epoch joins the open transaction",
     provoke: { faults: {}, transactions: { ...busy, latePerMille: 300, abortPerMille: 0 } },
     plant: () => {
       const mends = [
@@ -204,7 +204,7 @@ export const transactionBugs: readonly PlantedBug[] = [
   },
   {
     name: "open-transactions-not-in-snapshot",
-    what: "a log that opens knows nothing of transactions that were open before its snapshot",
+    what: "a reopened log forgets the transactions that were open at its snapshot",
     provoke: {
       faults: { restart: 300 },
       transactions: { ...busy, pauseMs: 5, abandonPerMille: 100 },
@@ -213,7 +213,7 @@ export const transactionBugs: readonly PlantedBug[] = [
   },
   {
     name: "stable-up-to-the-high-watermark",
-    what: "read_committed readers do not wait for the end of open transactions",
+    what: "read_committed fetches don't stop at open transactions",
     provoke: { faults: {}, transactions: busy },
     plant: () =>
       replaceMethod(
@@ -227,7 +227,7 @@ export const transactionBugs: readonly PlantedBug[] = [
   },
   {
     name: "aborted-list-incomplete",
-    what: "the first of several aborted transactions is not told to readers",
+    what: "a fetch response omits the first of several aborted transactions",
     provoke: { faults: {}, transactions: busy },
     plant: () =>
       replaceMethod(
@@ -245,7 +245,7 @@ export const transactionBugs: readonly PlantedBug[] = [
   },
   {
     name: "aborted-offsets-count",
-    what: "offsets of a group count as committed though their transaction was aborted",
+    what: "a group's offsets take effect even though their transaction aborted",
     provoke: { faults: {}, transactions: { ...busy, copiers: 1, zombieMs: 500 } },
     plant: () =>
       replaceMethod(
@@ -259,12 +259,12 @@ export const transactionBugs: readonly PlantedBug[] = [
   },
 ];
 
-/** Offsets have the next type of keys. */
+/** Transaction state has key type 0. Offset commits have type 1. */
 function isOfTransaction({ key }: CoordinatorRecord): boolean {
   return key[0] === 0 && key[1] === 0;
 }
 
-/** What InitProducerId comes to. */
+/** Matches the record that InitProducerId writes. */
 function isNewEpoch(record: CoordinatorRecord): boolean {
   const { value } = record;
   return isOfTransaction(record) && value !== null && stateOf({ value })?.status === "Empty";
@@ -274,7 +274,7 @@ type Latest = () => TransactionState | undefined;
 
 type Spoil = {
   readonly settings?: (settings: TransactionSettings) => TransactionSettings;
-  /** What is different in a state that is written down. */
+  /** Returns overrides for a state that is about to be stored. */
   readonly store?: (state: TransactionState, isAsked: boolean) => Partial<TransactionState>;
   readonly handlers?: (actor: Actor, latest: Latest) => Partial<Actor>;
 };
@@ -286,7 +286,7 @@ function spoilTransactions({ settings, store, handlers }: Spoil): () => void {
     (kept: Create): Create =>
       (given, out, environment) => {
         let latest = given.state ?? undefined;
-        /** Its producer has asked for the end of the transaction. */
+        /** True if the producer itself asked to end the transaction. */
         let isAsked = false;
         const spoilt = Object.create(out, {
           ask: {

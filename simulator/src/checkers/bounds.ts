@@ -1,10 +1,9 @@
-// No counter is above its bound: what waits in a worker's mailboxes is bounded at all times, and once
-// nobody asks for anything nothing waits at all.
+// Checks that mailboxes and pending calls stay bounded, and drain once the clients are gone.
 
 import type { WorkerStats } from "../../../src/runtime/ports.ts";
 import type { Verdict } from "../core/verdict.ts";
 
-/** Far above what a world of this size may ever have under way, far below what would hurt. */
+/** Far more than a world of this size needs, and far less than would exhaust memory. */
 const MESSAGES_MAX = 20_000;
 const BYTES_MAX = 512 * 1024 * 1024;
 const CALLS_MAX = 20_000;
@@ -21,7 +20,7 @@ export function checkBounds(verdict: Verdict, workers: readonly WorkerStats[]): 
   }
 }
 
-/** With all clients gone; now and then a worker has work of its own under way, but not for long. */
+/** Even without clients a worker is sometimes briefly busy, so callers should poll this. */
 export function isIdle(workers: readonly WorkerStats[]): boolean {
   return workers.every(({ mailboxMessages, mailboxBytes, pendingCalls }) => {
     return mailboxMessages === 0 && mailboxBytes === 0 && pendingCalls === 0;

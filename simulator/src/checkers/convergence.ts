@@ -1,5 +1,6 @@
-// When nothing is broken any more: every node takes a change, all nodes tell the same, and the changes of
-// topics that were answered can have happened one after the other.
+// Final checks on a healed cluster. Every node accepts a change, all nodes report the same topics,
+// and topic changes were linearizable. Every acknowledged record is at its offset, exactly once and
+// in its producer's order.
 
 import { readFetched } from "../../../clients/node/src/fetched-records.ts";
 import { Fetcher } from "../../../clients/node/src/fetcher.ts";
@@ -12,7 +13,7 @@ import { nameOf, RECORDS_TOPIC } from "../workload/cluster-clients.ts";
 
 const AGREE_WITHIN_MS = 60_000;
 
-/** What the world lends. */
+/** The parts of the world that these checks need. */
 export type Agreement = {
   readonly verdict: Verdict;
   readonly clients: ClusterClients;
@@ -34,8 +35,8 @@ export function mustAgree(agreement: Agreement): void {
   for (const [name, operations] of clients.changes) {
     const isThere = told.includes(name);
     const wrong = withoutOrder(operations, isThere);
-    verdict.hold(wrong === undefined, "changes of topics are linearizable", () => {
-      return `${name}, there at the end: ${isThere}\n${wrong!.map((each) => lineOf(each)).join("\n")}`;
+    verdict.hold(wrong === undefined, "topic changes are linearizable", () => {
+      return `${name}, exists at the end: ${isThere}\n${wrong!.map((each) => lineOf(each)).join("\n")}`;
     });
   }
 }
@@ -50,11 +51,11 @@ function takesChange(agreement: Agreement, nodeId: number, name: string): void {
       if (!isMade) life.after(100, "probe again", again);
     });
   again();
-  agreement.mustHappen("every node takes a change", () => isMade, AGREE_WITHIN_MS);
+  agreement.mustHappen("every node accepts a change", () => isMade, AGREE_WITHIN_MS);
   life.end();
 }
 
-/** Nodes that follow hear of a change a moment later. */
+/** Polls until all nodes agree, because followers learn of a change slightly later. */
 function agreed(agreement: Agreement, names: readonly string[]): readonly string[] {
   const { verdict } = agreement;
   const untilMs = agreement.nowMs() + AGREE_WITHIN_MS;
@@ -64,7 +65,7 @@ function agreed(agreement: Agreement, names: readonly string[]): readonly string
     );
     if (verdict.violation !== undefined) return [];
     if (told.every((topics) => topics.join() === told[0]!.join())) return told[0]!;
-    verdict.hold(agreement.nowMs() < untilMs, "all nodes tell the same", () => {
+    verdict.hold(agreement.nowMs() < untilMs, "all nodes report the same topics", () => {
       return told.map((topics, at) => `${nameOf(at + 1)}: ${topics.join()}`).join("; ");
     });
     agreement.pass(100);
@@ -81,7 +82,7 @@ function topicsToldBy(
   cluster.refresh(names, () => {
     isTold = true;
   });
-  agreement.mustHappen("a node tells what there is", () => isTold, AGREE_WITHIN_MS);
+  agreement.mustHappen("a node returns its topics", () => isTold, AGREE_WITHIN_MS);
   const there = names.filter((name) => cluster.topic(name) !== undefined).sort();
   life.end();
   return there;
@@ -91,19 +92,17 @@ function lineOf({ operation, outcome, fromMs, toMs }: TopicOperation): string {
   return `${operation} ${outcome} ${fromMs.toFixed(1)}..${toMs.toFixed(1)}`;
 }
 
-// When nothing is broken any more: every record that was acknowledged is where it was said to be, each is there
-// once, those of one producer in the order sent; and all replicas have the same bytes.
 
 const READ_WITHIN_MS = 60_000;
 
 type Owed = {
-  /** Whether too few disks were lost since for the record to be gone. */
+  /** False if enough disks were lost since the acknowledgement that the record may be gone. */
   readonly mustBeThere: (record: AckedRecord, leaderId: number) => boolean;
 };
 
 type Found = { readonly offset: number; readonly value: string };
 
-/** Answers up to where each partition was read. */
+/** Returns the offset up to which each partition was read. */
 export function recordsAreThere(
   agreement: Agreement,
   { mustBeThere }: Owed,
@@ -112,7 +111,7 @@ export function recordsAreThere(
   const { cluster, life } = clients.newClient(1);
   let isKnown = false;
   cluster.refresh([RECORDS_TOPIC], () => (isKnown = true));
-  agreement.mustHappen("a node tells where records are", () => isKnown, READ_WITHIN_MS);
+  agreement.mustHappen("a node returns the partition leaders", () => isKnown, READ_WITHIN_MS);
   const leaderOf = (index: number): number =>
     cluster.topic(RECORDS_TOPIC)?.partitions.get(index)?.leaderId ?? -1;
   const owed = clients.acked.filter((record) => mustBeThere(record, leaderOf(record.partition)));
@@ -142,11 +141,11 @@ export function recordsAreThere(
     const values = new Map(records.map(({ offset, value }) => [offset, value]));
     for (const { offset, value } of owed.filter((record) => record.partition === partition)) {
       verdict.hold(values.get(offset) === value, "no acknowledged record is lost", () => {
-        return `${value} at ${partition}@${offset}, there is ${values.get(offset)}`;
+        return `${value} at ${partition}@${offset}, found ${values.get(offset)}`;
       });
     }
     const wrong = outOfOrder(records);
-    verdict.hold(wrong === undefined, "records of a producer come once and in order", () => {
+    verdict.hold(wrong === undefined, "a producer's records appear once and in order", () => {
       return `partition ${partition}: ${wrong!.value} at ${wrong!.offset}`;
     });
   }
@@ -154,7 +153,7 @@ export function recordsAreThere(
   return read;
 }
 
-/** The first that has been there before, or comes behind one that its producer sent later. */
+/** Returns the first record that is a duplicate, or follows one that its producer sent later. */
 function outOfOrder(records: readonly Found[]): Found | undefined {
   const last = new Map<string, number>();
   return records.find(({ value }) => {

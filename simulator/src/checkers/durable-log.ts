@@ -1,5 +1,5 @@
-// What of a node's metadata is surely on its disk: the vote, where the newest snapshot ends, and the
-// batches of the log. Read from under the node, past everything it believes.
+// Reads the data that would survive a power cut straight from a node's disk: the vote, the newest
+// snapshot's end, and log batches. Checkers use this instead of trusting the node's own state.
 
 import { decodeVote, VOTE_FILE } from "../../../src/actors/raft-node/quorum-state.ts";
 import type { Vote } from "../../../src/actors/raft-node/quorum-state.ts";
@@ -27,18 +27,18 @@ export type DurableBatch = {
 export type DurableMetadata = {
   readonly vote: Vote | undefined;
   readonly snapshot: SnapshotId | undefined;
-  /** By the offset behind each. */
+  /** Looks up a batch by the offset after its last record. */
   batchAt(nextOffset: number): DurableBatch | undefined;
-  /** 0: there is none. */
+  /** 0 if the log is empty and has no snapshot. */
   readonly lastEpoch: number;
 };
 
-/** What has been read of one file; only what is new is read again. */
+/** Cached scan of one file, so that only new bytes are read. */
 type Scanned = { rewrites: number; bytes: number; readonly batches: Map<number, DurableBatch> };
 
 const scans = new WeakMap<SimFile, Scanned>();
 
-/** The batches of a partition that no power cut can take away. */
+/** Returns the partition's batches that would survive a power cut. */
 export function durableBatches(disk: SimDisk, directory: string): readonly DurableBatch[] {
   const batches: DurableBatch[] = [];
   for (const [name, file] of disk.surelyIn(directory)) {
@@ -59,7 +59,7 @@ export function durableMetadata(disk: SimDisk, directory: string): DurableMetada
     if (id !== null && (snapshot === undefined || id.endOffset > snapshot.endOffset)) snapshot = id;
     if (name.endsWith(".log")) segments.push(scan(file));
   }
-  // Looked for when asked for: most want to know of one batch.
+  // Computed lazily, because most callers need only one batch.
   return {
     get vote() {
       return voteFile === undefined ? undefined : voteIn(voteFile);

@@ -1,12 +1,15 @@
-// Equal states at equal offsets: whatever way a controller came to an offset, from entries or by a
-// snapshot, its image says the same as that of any other there.
+// Checks that all controllers have the same metadata image at the same offset, whether they got
+// there by log entries or by a snapshot.
 
 import { CommittedImage } from "../../../src/actors/controller/committed-image.ts";
 import { encodeMetadataRecord } from "../../../protocol/src/kafka/records/metadata-record.ts";
 import { replaceMethod } from "../core/replace-method.ts";
 import type { Verdict } from "../core/verdict.ts";
 
-/** All of an image is costly to look at: it is at one offset in so many. What differs once does so for long. */
+/**
+ * Comparing images is expensive, so only every Nth offset is checked. A difference lasts long
+ * enough to be caught.
+ */
 const ONE_IN = 4;
 const latin1 = new TextDecoder("latin1");
 

@@ -1,5 +1,5 @@
-// Replicas of a partition have the same bytes, batch for batch, wherever both have something: from the later log
-// start to the high watermark. How they are cut into segments is each one's own affair.
+// Checks that a partition's replicas hold identical batches from the highest log start offset up to
+// the high watermark. Segment boundaries may differ.
 
 import {
   baseOffsetOf,
@@ -12,7 +12,7 @@ import type { Verdict } from "../core/verdict.ts";
 
 type Batches = ReadonlyMap<number, Uint8Array>;
 
-/** `name` is the partition's (`orders-0`), `end` its high watermark. */
+/** `name` is the partition's name (`orders-0`), and `end` is its high watermark. */
 export function checkEqualReplicas(
   verdict: Verdict,
   name: string,
@@ -33,7 +33,7 @@ export function checkEqualReplicas(
     verdict.hold(
       at < 0 && batches.length === first![1].length,
       "replicas have the same bytes below the high watermark",
-      () => `${name}: nodes ${first![0]} and ${nodeId} from ${batches[at]?.[0] ?? "the end"} on`,
+      () => `${name}: nodes ${first![0]} and ${nodeId} from ${batches[at]?.[0] ?? "the end"} onward`,
     );
   }
 }

@@ -1,6 +1,6 @@
-// A fetch returns exactly the produced bytes: whole batches with good checksums, offsets without a
-// gap unless the topic is compacted, every record as its producer made it, nothing above the high watermark, and the same record
-// at the same offset for every reader for ever.
+// Checks that a fetch returns exactly the produced bytes: whole batches with valid checksums, no
+// offset gaps unless the topic is compacted, and nothing above the high watermark. Every reader
+// must see the same record at the same offset.
 
 import {
   batchSizeAt,
@@ -18,7 +18,6 @@ import type { History, PartitionHistory, Send } from "../workload/history.ts";
 import { idOf } from "../workload/history.ts";
 import type { Verdict } from "../core/verdict.ts";
 
-/** One record as it lies in the log. */
 export type LoggedRecord = {
   readonly offset: number;
   readonly send: Send;
@@ -33,7 +32,7 @@ export type FetchedBytes = {
   readonly records: Uint8Array;
 };
 
-/** Where whoever has read these batches goes on; undefined when there are none. */
+/** Returns the offset to fetch after these batches, or undefined if there are no batches. */
 export function offsetBehind(bytes: Uint8Array): number | undefined {
   let next: number | undefined;
   for (let at = 0; at < bytes.byteLength;) {
@@ -45,7 +44,9 @@ export function offsetBehind(bytes: Uint8Array): number | undefined {
   return next;
 }
 
-/** Checks what was fetched and answers with its records, from the first batch's first on. */
+/**
+ * Checks the fetched batches and returns all their records, including any before the fetch offset.
+ */
 export function checkFetchedBytes(
   verdict: Verdict,
   history: History,
@@ -89,7 +90,7 @@ function checkBatch(
   const least = expected ?? fetchOffset;
   const isNext = isCompacted ? base >= least : base === least;
   return (
-    verdict.hold(isCrcRight(bytes, at), "checksums of fetched batches are right", () => {
+    verdict.hold(isCrcRight(bytes, at), "fetched batches have valid checksums", () => {
       return `${name}: batch at offset ${base}`;
     }) &&
     verdict.hold(
@@ -134,7 +135,7 @@ function checkRecords(
     const sequence = producerId < 0 ? -1 : baseSequence + record.offset - base;
     logged.push({ offset: record.offset, send, producerId, sequence });
   }
-  verdict.hold(count === recordCountOf(bytes, at), "a batch holds the records it counts", () => {
+  verdict.hold(count === recordCountOf(bytes, at), "a batch's record count is correct", () => {
     return `${partition.name}: ${count} records in the batch at ${base}`;
   });
   return logged;
@@ -159,7 +160,7 @@ function isEqual(one: Uint8Array | null, other: Uint8Array | null): boolean {
   return one.every((byte, index) => byte === other[index]);
 }
 
-/** The same record at the same offset, whoever reads, and whatever was acknowledged. */
+/** Checks that a record's offset agrees with all earlier reads and acknowledgements. */
 export function checkPlace(
   verdict: Verdict,
   partition: PartitionHistory,
@@ -169,7 +170,7 @@ export function checkPlace(
   const known = partition.idAt.get(offset);
   verdict.hold(
     known === undefined || known === send.id,
-    "an offset holds one record for ever",
+    "the record at an offset never changes",
     () => {
       return `${partition.name}: offset ${offset} held record ${known}, now ${send.id}`;
     },

@@ -1,11 +1,11 @@
-// An acknowledged commit is never lost and never goes back: what a group is said to have committed is
-// what somebody did commit, and nobody is known to have committed something else after it. A commit
-// without an answer may be carried out at any later time.
+// Checks that an acknowledged offset commit is never lost or rolled back. A fetched offset must
+// match a commit that no later acknowledged commit has replaced. A commit without a response may
+// take effect at any later time.
 
 import type { Commit, GroupHistory } from "../workload/groups/history.ts";
 import type { Verdict } from "../core/verdict.ts";
 
-/** `offset`: undefined when the group has none. */
+/** `offset` is undefined if the group has no committed offset. */
 export type ToldOffset = { readonly key: string; readonly offset: number | undefined };
 
 export function checkCommitted(
@@ -21,7 +21,7 @@ export function checkCommitted(
       : commits.some((commit) => {
           return commit.offset === offset && mayBeInForce(commit, commits, askedAtMs);
         });
-  verdict.hold(possible, "an acknowledged commit is neither lost nor goes back", () => {
+  verdict.hold(possible, "an acknowledged commit is never lost or rolled back", () => {
     const last = commits.findLast((commit) => wasInForce(commit, askedAtMs));
     const when = `acknowledged at ${last?.settledAtMs.toFixed(3)}`;
     return `${group.groupId}, ${key}: ${offset ?? "nothing"} at ${askedAtMs.toFixed(3)}, after ${last?.offset}, ${when}`;

@@ -1,6 +1,6 @@
-// At most one member owns a partition: nobody is assigned in a generation what another was assigned in
-// it, and nothing goes to another before its owner has given it up or is out of the group. A member that
-// was out without knowing is no owner: the next thing it hears is that it is out.
+// Checks that at most one member owns a partition. No two members get it in the same generation,
+// and it moves only after its owner has given it up or left the group. A member that was removed
+// without knowing it isn't an owner, because its next request fails.
 
 import type { Identity } from "../../../clients/node/src/group/membership.ts";
 import type { TopicPartition } from "../../../clients/node/src/group/topic-partition.ts";
@@ -14,18 +14,18 @@ export type GroupKind = {
   readonly sessionTimeoutMs: number;
 };
 
-/** The eyes of one member of a group. */
+/** Observes the group from one member's side. */
 export class OwnershipChecker {
   private readonly verdict: Verdict;
   private readonly group: GroupHistory;
   private readonly protocol: GroupKind["protocol"];
   private readonly sessionTimeoutMs: number;
   private readonly nowMs: () => number;
-  /** Under which it was in the group. */
+  /** Names that the member has had in the group. */
   private readonly names = new Set<string>();
-  /** Since when it is in the group, or tries to be. */
+  /** Time when the member joined, or started trying to. */
   private enteredAtMs: number;
-  /** What it holds, and since when. */
+  /** Partitions that the member holds, with the time it got each. */
   private readonly held = new Map<string, number>();
 
   constructor(
@@ -42,7 +42,7 @@ export class OwnershipChecker {
     this.enteredAtMs = nowMs();
   }
 
-  /** The coordinator tells what is the member's from now on. */
+  /** Called when the member receives an assignment. */
   decided(
     identity: Identity,
     owned: readonly TopicPartition[],
@@ -55,15 +55,15 @@ export class OwnershipChecker {
     this.names.add(who);
     group.ended.delete(who);
     group.heardAtMs.set(who, this.nowMs());
-    // What was decided before the group began anew may be heard late.
+    // An assignment from before the group was recreated can arrive late.
     if (this.isNext(identity) && askedAtMs < group.firstEnteredAtMs) return;
     this.checkGeneration(identity, askedAtMs);
     if (this.enteredAtMs <= group.beganAtMs) return;
     for (const key of assigned.map(keyOf)) {
       group.grants.set(key, { who, askedAtMs, atMs: this.nowMs() });
     }
-    // A new group in the place of an empty one of the other protocol counts from 1 again, and nobody
-    // can tell: there, what is held and given to another (`alive`) has to do.
+    // An empty group is silently replaced when the protocol changes, and generations restart at 1.
+    // Mixed groups therefore rely on the check in `alive`.
     if (this.protocol === "mixed") return;
     const owners = entryOf(group.ownersIn, generationId);
     for (const key of assigned.map(keyOf)) {
@@ -78,31 +78,34 @@ export class OwnershipChecker {
     this.checkKept(who, generationId, owned);
   }
 
-  /** One that was cut off does not know, and a group of which nothing was left counts from 1 again. */
+  /**
+   * A disconnected member doesn't know that it was removed, and a recreated group restarts at
+   * generation 1.
+   */
   private mayBeOut(who: string): boolean {
     const { ended, heardAtMs } = this.group;
     return ended.has(who) || this.nowMs() - (heardAtMs.get(who) ?? 0) > this.sessionTimeoutMs;
   }
 
   /**
-   * Whether it enters with the next generation, and so before anybody asks what is its in that. A static
-   * member comes back into the generation that it left (KIP-345), and in the consumer protocol a new one
-   * is in that of the last assignment until there is the next.
+   * True if joining always starts a new generation. A static member returns to the generation that
+   * it left (KIP-345). In the consumer protocol, a new member stays in the last assignment's
+   * generation until the next assignment.
    */
   private isNext({ groupInstanceId }: Identity): boolean {
     return groupInstanceId === null && this.protocol === "classic";
   }
 
-  /** Whoever enters comes into a later generation, unless nothing was left of the group. */
+  /** A joining member must get a later generation, unless the group was recreated. */
   private checkGeneration(identity: Identity, askedAtMs: number): void {
     const { group, verdict } = this;
     const { generationId } = identity;
     const isNext = this.isNext(identity);
     const least = group.latestGeneration + (isNext ? 1 : 0);
     if (this.enteredAtMs > group.latestAtMs && generationId < least) {
-      // An empty group of the one protocol is replaced by a new one of the other.
+      // An empty group is replaced by a new one when the protocol changes.
       const mayBegin = this.protocol === "mixed" || !group.hasCommitted;
-      verdict.hold(mayBegin, "generations only go forward", () => {
+      verdict.hold(mayBegin, "generations only increase", () => {
         return `${group.groupId}: ${generationId} after ${group.latestGeneration}`;
       });
       group.beginAnew(this.enteredAtMs - 0.001);
@@ -113,7 +116,10 @@ export class OwnershipChecker {
     group.latestAtMs = isNext ? askedAtMs : this.nowMs();
   }
 
-  /** What a member brought along into a generation is nobody else's in it (KIP-429). */
+  /**
+   * A partition that a member kept across a rebalance can't be assigned to another member in that
+   * generation (KIP-429).
+   */
   private checkKept(who: string, generationId: number, owned: readonly TopicPartition[]): void {
     const { group } = this;
     const kept = entryOf(group.keptInto, generationId);
@@ -122,7 +128,7 @@ export class OwnershipChecker {
       const keeper = kept.get(key);
       this.verdict.hold(
         keeper === undefined || keeper === owner,
-        "a partition goes to another only when it was given up",
+        "a partition is reassigned only after it's revoked",
         () => `${group.groupId}, ${key} in ${generationId}: kept by ${keeper}, given to ${owner}`,
       );
     }
@@ -146,7 +152,9 @@ export class OwnershipChecker {
     this.names.clear();
   }
 
-  /** The coordinator counted it among the members, after it was asked. */
+  /**
+   * Called when the coordinator confirms membership in response to a request sent at `askedAtMs`.
+   */
   alive(identity: Identity, askedAtMs: number): void {
     const { group } = this;
     const who = whoIs(identity);
@@ -154,9 +162,9 @@ export class OwnershipChecker {
     for (const [key, sinceMs] of this.held) {
       const grant = group.grants.get(key);
       if (grant === undefined || grant.who === who) continue;
-      // What was decided before may be heard late, by a process that stood still.
+      // A paused process can receive an old assignment late.
       const isTaken = sinceMs < grant.askedAtMs && grant.atMs < askedAtMs;
-      this.verdict.hold(!isTaken, "a partition goes to another only when it was given up", () => {
+      this.verdict.hold(!isTaken, "a partition is reassigned only after it's revoked", () => {
         const when = `at ${grant.atMs.toFixed(3)}`;
         return `${group.groupId}, ${key}: held by ${who}, given to ${grant.who} ${when}`;
       });

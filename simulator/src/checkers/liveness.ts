@@ -1,5 +1,5 @@
-// A core of the nodes, a majority of those who vote, is healed; the others stay bad for good. Within a
-// bounded time the core has to be of use: a topic is made, a record acknowledged, a group stable.
+// Checks liveness. A core (a majority of the voters) is healed while the other nodes stay faulty.
+// Within a time limit, the core must create a topic, acknowledge a record and stabilize a group.
 
 import type { Prng } from "../../../src/base/prng.ts";
 import { GroupConsumer } from "../../../clients/node/src/group/group-consumer.ts";
@@ -18,13 +18,16 @@ import type { ClusterClient } from "../workload/cluster-clients.ts";
 const GROUPS = 6;
 const AGAIN_MS = 200;
 const POLL_MS = 500;
-/** In a row, a second apart: then the offsets topic needs somebody who is outside of the core. */
+/**
+ * After this many failed lookups in a row, a second apart, we conclude that the offsets topic needs
+ * a node outside the core.
+ */
 const LOOKS_FOR_COORDINATOR = 45;
 const metadataApi = { request: MetadataRequest, response: MetadataResponse };
 
 export type Badness = "down" | "paused" | "cutOff" | "deaf" | "mute" | "slow";
 
-/** What the world lends. */
+/** The parts of the world that this check needs. */
 export type Liveness = {
   readonly prng: Prng;
   readonly network: SimNetwork;
@@ -35,7 +38,7 @@ export type Liveness = {
   mustHappen(what: string, condition: () => boolean): void;
 };
 
-/** They stay so until the world mends them. */
+/** Gives each node outside the core a fault that lasts until the world heals it. */
 export function stayBad({ prng, network, core, bad }: Liveness): readonly Badness[] {
   return bad.map((node) => {
     const how = prng.pick(["down", "paused", "cutOff", "deaf", "mute", "slow"] as const);
@@ -61,20 +64,20 @@ export function mustBeOfUse(liveness: Liveness): void {
   const { minInSyncReplicas } = resolveTopicSettings(core[0]!.config, {});
   const progress = new Progress(client, nodeIds, minInSyncReplicas);
   progress.makeTopic();
-  liveness.mustHappen("the core makes a topic", () => progress.topic !== undefined);
+  liveness.mustHappen("the core creates a topic", () => progress.topic !== undefined);
   progress.produce();
-  liveness.mustHappen("the core takes a record", () => progress.isAcked);
+  liveness.mustHappen("the core accepts a record", () => progress.isAcked);
   progress.join();
   progress.lookForCoordinator();
   liveness.mustHappen(
     "the core has a stable group",
     () => progress.isStable || progress.hasNoCoordinator,
   );
-  // One that is down for the moment comes back, and may be sent to.
+  // Only nodes that stay down count. A node that is restarting may still be advertised.
   const down = liveness.bad.filter(({ staysDown }) => staysDown);
   const gone = down.map((node) => liveness.nodeIdOf(node));
   progress.look();
-  liveness.mustHappen("nobody is sent to a node that is gone", () => progress.avoids(gone));
+  liveness.mustHappen("no client is sent to a dead node", () => progress.avoids(gone));
   client.life.end();
 }
 
@@ -98,7 +101,10 @@ class Progress {
     this.producer = new Producer(client.cluster, { attemptsMax: 1_000 });
   }
 
-  /** Until there is one with a partition in the core: nobody knows at once who is gone for good. */
+  /**
+   * Creates topics until one has a partition in the core. The controller doesn't know immediately
+   * which nodes are dead.
+   */
   makeTopic(): void {
     const { admin, cluster, life } = this.client;
     const name = `core-${this.attempts++}`;
@@ -124,7 +130,7 @@ class Progress {
     });
   }
 
-  /** Of several groups the coordinator of one, at least, is in the core. */
+  /** Joins several groups, so that at least one has its coordinator in the core. */
   join(): void {
     const { topic } = this;
     if (topic === undefined) return;
@@ -146,9 +152,10 @@ class Progress {
   }
 
   /**
-   * Where all that was in sync is outside of the core, or has lost what it had in memory, nobody may lead the offsets
-   * topic. Where the core has fewer replicas than min.insync.replicas, its leader may not write. There are no groups
-   * then until the others are back. Only the core is asked: one that is cut off tells of the leaders it knew.
+   * Detects when the core can't host any group. The offsets topic has no leader if all its in-sync
+   * replicas are outside the core or lost unsynced data. Its leader can't write if the core has
+   * fewer than min.insync.replicas replicas. Only core nodes are queried, because a partitioned
+   * node reports stale leaders.
    */
   lookForCoordinator(looks = 0): void {
     const { cluster, life } = this.client;
@@ -165,7 +172,7 @@ class Progress {
     });
   }
 
-  /** Its leader is in the core, and so are as many replicas as a write needs. */
+  /** True if the core has the leader and enough replicas for a write. */
   private mayStore({ leaderId, replicaNodes }: Replicas): boolean {
     const within = replicaNodes.filter((id) => this.nodeIds.includes(id));
     const needed = Math.min(this.minInSync, replicaNodes.length);
@@ -176,7 +183,7 @@ class Progress {
     return this.looksInVain >= LOOKS_FOR_COORDINATOR;
   }
 
-  /** Asks again and again who leads. */
+  /** Keeps refreshing the topic's metadata. */
   look(): void {
     const { cluster, life } = this.client;
     if (this.topic === undefined) return;

@@ -1,10 +1,12 @@
-// What must hold of the Raft nodes of a world together, looked at after each step of each of them, and
-// held against what is surely on their disks:
+// Checks Raft's safety properties after every step of every node, against the data that is durable
+// on their disks.
 //
-//   one leader in a term; nobody votes twice in a term; terms and votes are on disk before they are told
-//   of and never go back; a leader has everything that was committed before; what is committed is of the
-//   leader's term, on a majority's disks, and never another; logs that agree at a place agree before it;
-//   voters change after a commit in the term only; a read sees what was committed before it was asked.
+// Elections: each term has one leader, and no node votes twice in it. Terms and votes are on disk
+// before they're sent, and never decrease. A leader has every committed entry.
+//
+// The log: a commit ends with an entry from the leader's term, is on a majority of disks, and never
+// changes. Logs that match at an offset match before it. Voters change only after a commit in the
+// current term. A read sees everything committed before it started.
 
 import type { RaftMessage } from "../../../src/actors/raft-node/core/messages.ts";
 import type { RaftEffect, RaftEvent, RaftState } from "../../../src/actors/raft-node/core/state.ts";
@@ -16,27 +18,26 @@ import { durableMetadata } from "./durable-log.ts";
 import { replaceMethod } from "../core/replace-method.ts";
 import type { Verdict } from "../core/verdict.ts";
 
-/** Where a world's nodes keep their metadata. */
 export const METADATA_DIRECTORY = "/data/gofka-metadata-0";
 
-/** Committed first by the leader of `byTerm`. */
+/** A committed position in the log. The leader of term `byTerm` committed it first. */
 type Place = { readonly epoch: number; readonly end: number; readonly byTerm: number };
 
 type KnownDisk = { readonly nodeId: number; readonly directoryId: string; readonly key: string };
 
 export class RaftWatch {
   committedEnd = 0;
-  /** Of the latest that is known to be committed: who votes, each with its disk. */
+  /** State of the last node to commit while every voter had a directory id. */
   pinned: RaftState | undefined;
   private readonly verdict: Verdict;
   private readonly diskOf: (nodeId: number) => SimDisk;
-  /** Every disk there ever was: an entry that was on a lost disk has been there. */
+  /** Every disk that has existed. An entry on a lost disk still counted toward its majority. */
   private readonly disks = new Map<SimDisk, KnownDisk>();
   private readonly leaders = new Map<number, number>();
   private readonly votes = new Map<string, number>();
   private readonly told = new Map<string, number>();
   private readonly committed = new Map<number, Place>();
-  /** By epoch and end: the checksum of the batch, and where the one before it ends. */
+  /** Each batch's checksum and predecessor, keyed by its epoch and end offset. */
   private readonly batches = new Map<string, string>();
   private readonly voters = new Map<number, string>();
   private readonly reads = new WeakMap<RaftState, Map<number, number>>();
@@ -55,7 +56,7 @@ export class RaftWatch {
     return hasVote && this.hasAll(nodeId);
   }
 
-  /** Watches until it is told not to. */
+  /** Starts watching. Returns a function that stops it. */
   begin(): () => void {
     // oxlint-disable-next-line typescript/no-this-alias
     const watch = this;
@@ -77,7 +78,7 @@ export class RaftWatch {
     const { nodeId } = state;
     const disk = this.diskOf(nodeId);
     if (this.disks.get(disk)?.directoryId !== directoryId) {
-      // A disk that was set back to an older copy has the same id, and has forgotten its terms and votes.
+      // A disk restored from an older copy keeps its id, but has lost its recent terms and votes.
       this.disks.set(disk, { nodeId, directoryId, key: `disk ${this.disks.size} ${directoryId}` });
     }
     if (event.event !== "read") return;
@@ -123,27 +124,27 @@ export class RaftWatch {
     this.verdict.hold(condition, invariant, detail);
   }
 
-  // ------------------------------------------------------------ terms and votes
+  // Terms and votes
 
   private sent(state: RaftState, to: number, message: RaftMessage): void {
     this.tells(state, message.term);
     if (message.kind === "voteReply" && message.granted) this.votesFor(state, to);
   }
 
-  /** Of every term the first message that tells of it, from each disk. */
+  /** Checks the disk the first time that a node sends each term. */
   private tells(state: RaftState, term: number): void {
     const key = this.keyOf(state);
     const known = this.told.get(key) ?? 0;
-    this.hold(term >= known, "a term never goes back", () => {
-      return `node ${state.nodeId} tells of term ${term} after ${known}`;
+    this.hold(term >= known, "a term never decreases", () => {
+      return `node ${state.nodeId} sends term ${term} after ${known}`;
     });
     if (term <= known) return;
     this.told.set(key, term);
     const { vote, lastEpoch } = this.onDisk(state);
     this.hold(
       Math.max(vote?.term ?? 0, lastEpoch) >= term,
-      "a term is on disk before it is told of",
-      () => `node ${state.nodeId} tells of term ${term}, on disk ${vote?.term} and ${lastEpoch}`,
+      "a term is on disk before it's sent",
+      () => `node ${state.nodeId} sends term ${term}, on disk ${vote?.term} and ${lastEpoch}`,
     );
   }
 
@@ -151,14 +152,14 @@ export class RaftWatch {
     const { term, nodeId } = state;
     const key = `${this.keyOf(state)} ${term}`;
     const known = this.votes.get(key) ?? candidate;
-    this.hold(known === candidate, "nobody votes twice in a term", () => {
+    this.hold(known === candidate, "no node votes twice in a term", () => {
       return `node ${nodeId} votes for ${known} and ${candidate} in term ${term}`;
     });
     this.votes.set(key, candidate);
     const { vote } = this.onDisk(state);
     this.hold(
       vote?.term === term && vote.votedFor === candidate,
-      "a vote is on disk before it is told of",
+      "a vote is on disk before it's sent",
       () => `node ${nodeId} votes for ${candidate} in ${term}, on disk ${JSON.stringify(vote)}`,
     );
   }
@@ -167,7 +168,7 @@ export class RaftWatch {
     return this.disks.get(this.diskOf(nodeId))?.key ?? "";
   }
 
-  /** Everything that is committed is surely on the node's disk. */
+  /** True if every committed entry is durable on the node's disk. */
   private hasAll(nodeId: number): boolean {
     const found = durableMetadata(this.diskOf(nodeId), METADATA_DIRECTORY);
     const end = this.committedEnd;
@@ -178,7 +179,7 @@ export class RaftWatch {
     return durableMetadata(this.diskOf(state.nodeId), METADATA_DIRECTORY);
   }
 
-  // ------------------------------------------------------------ leaders
+  // Leaders
 
   private leads(state: RaftState, votesForItself: boolean): void {
     const { term, nodeId } = state;
@@ -191,13 +192,15 @@ export class RaftWatch {
     this.isComplete(state);
   }
 
-  /** One that is elected late may lack what a later term has committed meanwhile. */
+  /**
+   * A leader whose election finishes late may lack entries that a later term has already committed.
+   */
   private isComplete({ log, nodeId, term }: RaftState): void {
     const missing = [...this.committed.values()].find(({ epoch, end, byTerm }) => {
       if (byTerm >= term || end <= log.start.offset) return false;
       return end > log.end || log.epochBefore(end) !== epoch;
     });
-    this.hold(missing === undefined, "a leader has all that is committed", () => {
+    this.hold(missing === undefined, "a leader has every committed entry", () => {
       const own = `${log.start.offset} to ${log.end}`;
       return `node ${nodeId} leads in term ${term} with ${own}, not ${JSON.stringify(missing)}`;
     });
@@ -211,7 +214,7 @@ export class RaftWatch {
     );
   }
 
-  // ------------------------------------------------------------ the log
+  // The log
 
   private logsMatch(
     { log, nodeId }: RaftState,
@@ -223,7 +226,7 @@ export class RaftWatch {
       const whole = `${new DataView(bytes.buffer, bytes.byteOffset).getUint32(17)} after ${before}@${baseOffset}`;
       const known = this.batches.get(key) ?? whole;
       this.hold(known === whole, "logs match", () => {
-        return `${key} is ${whole} with node ${nodeId}, and ${known} elsewhere`;
+        return `${key} is ${whole} on node ${nodeId}, but ${known} elsewhere`;
       });
       this.batches.set(key, whole);
     }
@@ -235,16 +238,16 @@ export class RaftWatch {
     const known = this.committed.get(end);
     this.hold(
       epoch !== undefined && (known === undefined || known.epoch === epoch),
-      "what is committed stays",
-      () => `${end} of epoch ${epoch} with node ${nodeId}, and of ${known?.epoch} before`,
+      "committed entries never change",
+      () => `${end} of epoch ${epoch} on node ${nodeId}, but epoch ${known?.epoch} before`,
     );
     if (epoch === undefined) return;
     if (known === undefined) this.committed.set(end, { epoch, end, byTerm: term });
     this.votersAgree(state, end);
     if (end <= this.committedEnd) return;
     const leads = state.role.name === "leader" || effects.some((e) => e.effect === "stepDown");
-    this.hold(leads, "nobody commits before the leader", () => `node ${nodeId}, ${end}`);
-    this.hold(epoch === term, "only entries of the own term are committed by count", () => {
+    this.hold(leads, "no node commits before the leader", () => `node ${nodeId}, ${end}`);
+    this.hold(epoch === term, "only entries from the current term are committed by majority", () => {
       return `${end} of epoch ${epoch} by node ${nodeId} in term ${term}`;
     });
     this.isOnMajority(state, epoch, end);
@@ -252,13 +255,13 @@ export class RaftWatch {
     if (votersOf(state).every(({ directoryId }) => directoryId !== null)) this.pinned = state;
   }
 
-  /** Who votes follows from what is committed, however a node came to it. */
+  /** The voter set must depend only on the committed log, however a node obtained it. */
   private votersAgree({ nodeId, voterHistory }: RaftState, end: number): void {
     const { voters } = voterHistory.before(end);
     const own = voters.map((voter) => `${voter.nodeId}:${voter.directoryId}`).join();
     const known = this.voters.get(end) ?? own;
     this.hold(known === own, "equal voters at equal offsets", () => {
-      return `at ${end} ${own} with node ${nodeId}, and ${known} before`;
+      return `at ${end} ${own} on node ${nodeId}, but ${known} before`;
     });
     this.voters.set(end, own);
   }
@@ -271,9 +274,9 @@ export class RaftWatch {
       return (found.snapshot?.endOffset ?? 0) >= end || found.batchAt(end)?.epoch === epoch;
     });
     const count = new Set(holders.map(([, { nodeId }]) => nodeId)).size;
-    this.hold(count >= majorityOf(voters), "what is committed is on a majority's disks", () => {
+    this.hold(count >= majorityOf(voters), "committed entries are on a majority of disks", () => {
       const names = holders.map(([, { nodeId }]) => nodeId).join();
-      return `${end} of epoch ${epoch} is on those of ${names}, by node ${state.nodeId}`;
+      return `${end} of epoch ${epoch} is on nodes ${names}, committed by node ${state.nodeId}`;
     });
   }
 }

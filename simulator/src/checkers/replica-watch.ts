@@ -1,9 +1,7 @@
-// What must hold of the replicas of the records topic at every moment, held against what is surely on their
-// disks (for topics that sync before they acknowledge):
-//
-//   what is acknowledged to acks=all is on min.insync.replicas disks; whoever leads, joins those in sync or is
-//   eligible has all of it, on the disk that it is registered with; two logs that have a batch of one epoch at one
-//   offset have the same.
+// Continuously checks the replicas of the records topic. If the topic syncs before acknowledging, a
+// record acknowledged with acks=all must be durable on min.insync.replicas disks. A replica that
+// leads, joins the in-sync set or is eligible must have all such records on its registered disk.
+// For any topic, batches with the same epoch and offset must be identical.
 
 import { need } from "../../../protocol/src/base/outcome.ts";
 import { crcOf, leaderEpochOf } from "../../../protocol/src/kafka/record-batch.ts";
@@ -24,11 +22,11 @@ import { checkEqualReplicas } from "./equal-replicas.ts";
 type Replicated = {
   readonly topic: string;
   readonly minInSync: number;
-  /** What counts is on disk; else only the logs are compared. */
+  /** True if acknowledged records must be on disk. Otherwise only the logs are compared. */
   readonly isSynced: boolean;
-  /** Every disk that the node has had, the latest last. */
+  /** Every disk that the node has had, oldest first. */
   readonly disksOf: (nodeId: number) => readonly SimDisk[];
-  /** It has stopped uncleanly, or its disk has failed. */
+  /** True if the node had an unclean shutdown or a disk failure. */
   readonly mayLackRecords: (nodeId: number) => boolean;
   readonly nodeCount: number;
   readonly nowMs: () => number;
@@ -43,7 +41,7 @@ const NO_LEADER = -1;
 export class ReplicaWatch {
   readonly #verdict: Verdict;
   readonly #about: Replicated;
-  /** The latest of each partition. */
+  /** Latest acknowledged batch of each partition. */
   readonly #acked = new Map<number, Acked>();
   readonly #seen = new Map<number, PartitionRegistration>();
   readonly #led = new Map<number, Led>();
@@ -57,7 +55,7 @@ export class ReplicaWatch {
     this.#registered = new RegisteredDisks(about.disksOf);
   }
 
-  /** Watches until it is told not to. */
+  /** Starts watching. Returns a function that stops it. */
   begin(): () => void {
     // oxlint-disable-next-line typescript/no-this-alias
     const watch = this;
@@ -93,21 +91,21 @@ export class ReplicaWatch {
     return () => mends.forEach((mend) => mend());
   }
 
-  /** A node has come so far in the committed metadata. */
+  /** Called when a node applies committed metadata. */
   committed(image: MetadataImage): void {
     this.#registered.look(image);
     const topic = image.topicByName(this.#about.topic);
     for (const partition of topic?.partitions ?? []) this.#changed(image, partition);
   }
 
-  /** Every replica of every partition is in sync, and somebody leads each. */
+  /** True if every partition has a leader and all its replicas are in sync. */
   get isWhole(): boolean {
     return [...this.#seen.values()].every(
       ({ leader, isr, replicas }) => leader !== NO_LEADER && isr.length === replicas.length,
     );
   }
 
-  /** Below `end` of a partition, when nothing is written any more. */
+  /** Compares the replicas below offset `end`. Call it after all writes have stopped. */
   mustBeEqual(partition: number, end: number): void {
     const replicas = this.#seen.get(partition)?.replicas ?? [];
     const disks = new Map(replicas.map((id) => [id, this.#about.disksOf(id).at(-1)!]));
@@ -140,21 +138,21 @@ export class ReplicaWatch {
     need(appended);
   }
 
-  /** Who leads by the latest metadata that any node has, and since when. */
+  /** Returns the leader in the newest metadata on any node, and when it took over. */
   leaderOf(partition: number): Led | undefined {
     return this.#led.get(partition);
   }
 
-  /** A client may read it. */
+  /** Called when an offset becomes readable for clients. */
   visible(partition: number, offset: number): void {
     const { isSynced, minInSync } = this.#about;
     if (!isSynced) return;
     const [, count = 0] = this.#copiesOf(partition, offset)[0] ?? [];
-    const what = "what clients may read is on min.insync.replicas disks";
+    const what = "readable records are on min.insync.replicas disks";
     this.#verdict.hold(count >= minInSync, what, () => `${partition}@${offset} is on ${count}`);
   }
 
-  /** A client has heard it. */
+  /** Called when a client receives an acknowledgement. */
   acknowledged(partition: number, offset: number): void {
     const { isSynced, minInSync } = this.#about;
     if (!isSynced) return;
@@ -162,7 +160,7 @@ export class ReplicaWatch {
     const count = best?.[1] ?? 0;
     this.#verdict.hold(
       count >= minInSync,
-      "what is acknowledged is on min.insync.replicas disks",
+      "acknowledged records are on min.insync.replicas disks",
       () => `${partition}@${offset} is on ${count}`,
     );
     const known = this.#acked.get(partition);
@@ -171,7 +169,7 @@ export class ReplicaWatch {
     }
   }
 
-  /** On how many disks each batch is that is there at this offset, the most first. */
+  /** Returns the checksum and number of copies of each batch at this offset, most copies first. */
   #copiesOf(partition: number, offset: number): readonly (readonly [number, number])[] {
     const { nodeCount, disksOf } = this.#about;
     const name = this.#nameOf(partition);
@@ -202,15 +200,19 @@ export class ReplicaWatch {
     const mustHaveAll = (id: number, who: string): void => {
       this.#mustHaveAll(partition, id, this.#registered.of(image, id), who);
     };
-    for (const id of added) mustHaveAll(id, "whoever joins the in-sync set");
-    if (isNew) mustHaveAll(leader, "whoever leads");
-    for (const id of eligibleLeaderReplicas ?? []) mustHaveAll(id, "whoever is eligible");
+    for (const id of added) mustHaveAll(id, "a replica that joins the in-sync set");
+    if (isNew) mustHaveAll(leader, "a new leader");
+    for (const id of eligibleLeaderReplicas ?? []) mustHaveAll(id, "an eligible replica");
   }
 
-  /** Whoever leaves those in sync while they are too few lacks nothing, unless it has stopped uncleanly or a disk has failed. */
+  /**
+   * A replica that leaves an in-sync set below min.insync.replicas must stay eligible, unless it
+   * had an unclean shutdown or a disk failure.
+   */
   #isRemembered(before: PartitionRegistration, partition: PartitionRegistration): void {
     const { isr, eligibleLeaderReplicas, partitionId, partitionEpoch } = partition;
-    // Of several changes at once only the last is seen: who left with an earlier one is not judged.
+    // If several changes are applied at once we see only the last, and can't tell when a replica
+    // left.
     if (partitionEpoch !== before.partitionEpoch + 1) return;
     if (isr.length >= this.#about.minInSync) return;
     if (partition.replicas.length < before.replicas.length) return;
@@ -222,7 +224,7 @@ export class ReplicaWatch {
     );
     this.#verdict.hold(
       forgotten === undefined,
-      "whoever leaves the in-sync set below min.insync.replicas is eligible",
+      "a replica that leaves the in-sync set below min.insync.replicas is eligible",
       () => `node ${forgotten}, ${partitionId} in partition epoch ${partitionEpoch}`,
     );
   }
@@ -238,7 +240,7 @@ export class ReplicaWatch {
     const { offset, crc } = acked;
     const name = this.#nameOf(partitionId);
     const has = disks.some((disk) => crcAt(disk, name, offset) === crc);
-    const what = `${who} has all that is acknowledged`;
+    const what = `${who} has all acknowledged records`;
     this.#verdict.hold(has, what, () => {
       return `node ${id} lacks ${partitionId}@${offset}, partition epoch ${partitionEpoch}`;
     });
@@ -255,9 +257,9 @@ function crcAt(disk: SimDisk, name: string, offset: number): number | undefined 
   return undefined;
 }
 
-// The disk that the cluster counts on when it speaks of a node. A disk may be lost, or set back to an older copy,
-// while a change that counts on it is on its way to being committed: the old one is meant until the node registers
-// anew.
+// Tracks which disk each node is registered with. A disk can be lost or restored while a change
+// that relies on it is being committed. Until the node registers again, the change refers to the
+// old disk.
 
 class RegisteredDisks {
   /** Number of disks that a node had had when its latest registration was first seen. */
@@ -276,7 +278,10 @@ class RegisteredDisks {
     }
   }
 
-  /** That disk, and those that came after it: a node goes on writing after one of its directories was deleted. */
+  /**
+   * Returns the registered disk and all later ones, because a node keeps writing after one of its
+   * directories is deleted.
+   */
   of(image: MetadataImage, nodeId: number): readonly SimDisk[] {
     const logDirs = image.brokers().get(nodeId)?.logDirs ?? [];
     const disks = this.#disksOf(nodeId);

@@ -1,17 +1,20 @@
-// Whether a history of creations and deletions of one topic can have happened one after the other, each
-// at some moment between its request and its answer (Herlihy & Wing, 1990). What was never answered may
-// have happened at any later moment, or not at all.
+// Checks that the creations and deletions of one topic are linearizable: each took effect at some
+// point between its request and its response (Herlihy & Wing, 1990). An operation without a
+// response may take effect at any later time, or never.
 
-/** `done`: it came about; `refused`: the topic was there already, or was not there. */
+/** `done`: it succeeded. `refused`: the topic already existed, or didn't exist. */
 export type TopicOperation = {
   readonly operation: "create" | "delete";
   readonly outcome: "done" | "refused" | "unknown";
   readonly fromMs: number;
-  /** Infinity while nothing is known of it. */
+  /** Infinity while the outcome is unknown. */
   readonly toMs: number;
 };
 
-/** Undefined when there is such an order; else the operations that have none. */
+/**
+ * Returns undefined if the operations are linearizable. Otherwise returns them sorted by start
+ * time.
+ */
 export function withoutOrder(
   operations: readonly TopicOperation[],
   isThereAtEnd: boolean,
@@ -24,7 +27,7 @@ export function withoutOrder(
     const key = `${isThere} ${left.map((each) => sorted.indexOf(each)).join()}`;
     if (tried.has(key)) return false;
     tried.add(key);
-    // Whatever was answered before another began has to come first.
+    // An operation that finished before another one started must come first.
     const firstAnswerMs = Math.min(...certain.map(({ toMs }) => toMs));
     return left.some((next) => {
       if (next.fromMs > firstAnswerMs) return false;
@@ -41,7 +44,7 @@ export function withoutOrder(
   return isOrdered(sorted, false) ? undefined : sorted;
 }
 
-/** Undefined when it cannot have come about like this. */
+/** Returns whether the topic exists afterward, or undefined if the outcome is impossible. */
 function effectOf({ operation, outcome }: TopicOperation, isThere: boolean): boolean | undefined {
   const wanted = operation === "create";
   if (outcome === "unknown") return wanted;
@@ -49,7 +52,7 @@ function effectOf({ operation, outcome }: TopicOperation, isThere: boolean): boo
   return isThere === wanted ? undefined : wanted;
 }
 
-/** By some of those that may or may not have happened. */
+/** True if the operations with unknown outcomes could lead to the wanted state. */
 function reaches(left: readonly TopicOperation[], isThere: boolean, wanted: boolean): boolean {
   if (isThere === wanted) return true;
   return left.some(({ operation }) => (operation === "create") === wanted);

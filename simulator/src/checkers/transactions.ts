@@ -1,6 +1,6 @@
-// What Kafka promises of transactions, held against what readers with read_committed are shown: all of a
-// committed transaction, nothing of another, none in part; and so the sum of money never changes, and what is
-// copied in transactions is there once.
+// Checks Kafka's transaction guarantees. A read_committed reader sees every record of a committed
+// transaction and no record of any other. It follows that transfers never change the total amount
+// of money, and that each copied record appears once.
 
 import { readText } from "../workload/transactions/ledger.ts";
 import type { Transaction } from "../workload/transactions/ledger.ts";
@@ -8,7 +8,7 @@ import type { Verdict } from "../core/verdict.ts";
 
 export type ShownRecord = { readonly offset: number; readonly text: string };
 
-/** What is shown of a partition, from one offset to another: everything between them that is committed. */
+/** All committed records that a reader saw in one offset range of a partition. */
 export type Shown = {
   readonly topic: string;
   readonly index: number;
@@ -19,7 +19,7 @@ export type Shown = {
 
 const nameOf = ({ topic, index }: { topic: string; index: number }): string => `${topic}-${index}`;
 
-/** As soon as a record is shown: somebody has asked for its transaction to be committed, and nobody was told otherwise. */
+/** A visible record must belong to a transaction whose commit was requested and not rejected. */
 export function checkShown(
   verdict: Verdict,
   transactions: readonly Transaction[],
@@ -29,16 +29,16 @@ export function checkShown(
   const transaction = transactions[readText(text)?.transaction ?? -1];
   const where = (): string => `${nameOf(partition)}@${offset}: ${text}`;
   if (transaction?.written.some((each) => each.text === text) !== true) {
-    return verdict.fail("only what was written is read", where());
+    return verdict.fail("every record read was written", where());
   }
   const { fate } = transaction;
   const may = fate === "committed" || fate === "unknown";
-  verdict.hold(may, "read_committed sees nothing of a transaction that is not committed", () => {
+  verdict.hold(may, "read_committed sees no uncommitted records", () => {
     return `${where()} of ${transaction.transactionalId}, which is ${fate}`;
   });
 }
 
-/** `all`: every partition whole, after everything has come to rest. */
+/** `all` holds the full contents of every partition, read after the workload has stopped. */
 export function checkTransactions(
   verdict: Verdict,
   transactions: readonly Transaction[],
@@ -51,7 +51,7 @@ export function checkTransactions(
       checkShown(verdict, transactions, partition, record);
       const before = shown.get(record.text);
       const place = `${nameOf(partition)}@${record.offset}`;
-      verdict.hold(before === undefined, "a record of a transaction is there once", () => {
+      verdict.hold(before === undefined, "a transactional record appears once", () => {
         return `${record.text} at ${before} and at ${place}`;
       });
       shown.set(record.text, place);
@@ -62,17 +62,17 @@ export function checkTransactions(
     const tell = (): string => {
       const first = missing[0]!;
       const lacks = `${missing.length} of its ${written.length} records are missing`;
-      return `transaction ${id} of ${transactionalId}: ${lacks}, the first of ${nameOf(first)}`;
+      return `transaction ${id} of ${transactionalId}: ${lacks}, the first in ${nameOf(first)}`;
     };
     if (fate === "committed") {
-      verdict.hold(missing.length === 0, "read_committed sees all that is committed", tell);
+      verdict.hold(missing.length === 0, "read_committed sees every committed record", tell);
     }
     const isWhole = missing.length === 0 || missing.length === written.length;
     verdict.hold(isWhole, "no transaction is torn", tell);
   }
 }
 
-/** Transactions of one transactional id come one after the other. */
+/** Transactions with the same transactional id must not interleave. */
 function checkOrder(
   verdict: Verdict,
   transactions: readonly Transaction[],
@@ -84,20 +84,23 @@ function checkOrder(
     const transactionalId = transactions[id]?.transactionalId ?? "";
     const before = last.get(transactionalId) ?? -1;
     last.set(transactionalId, id);
-    verdict.hold(before <= id, "transactions of a producer come in order", () => {
-      return `${nameOf(partition)}@${offset}: ${text}, behind one of ${before}`;
+    verdict.hold(before <= id, "a producer's transactions appear in order", () => {
+      return `${nameOf(partition)}@${offset}: ${text}, after transaction ${before}`;
     });
   }
 }
 
-/** Whatever moves goes from one place to another. */
+/** The amounts of all transfers must add up to zero. */
 export function checkMoney(verdict: Verdict, topic: string, all: readonly Shown[]): void {
   const records = all.filter((each) => each.topic === topic).flatMap((each) => each.records);
   const sum = records.reduce((total, { text }) => total + (readText(text)?.amount ?? 0), 0);
   verdict.hold(sum === 0, "the sum of money never changes", () => `it is ${sum} in ${topic}`);
 }
 
-/** Of each record of one topic there is one copy in the other, in the same partition and order. */
+/**
+ * Each record in the source topic must have one copy in the target topic, in the same partition and
+ * order.
+ */
 export function checkCopies(
   verdict: Verdict,
   { from, to }: { readonly from: string; readonly to: string },
@@ -112,12 +115,12 @@ export function checkCopies(
     verdict.hold(isSame, "each record has one committed copy", () => {
       const place = at < 0 ? texts.length : at;
       const [wanted = "nothing", found = "nothing"] = [texts[place], copies[place]];
-      return `${nameOf(source)}, record ${place}: copied is ${found}, there is ${wanted}`;
+      return `${nameOf(source)}, record ${place}: the copy is ${found}, expected ${wanted}`;
     });
   }
 }
 
-/** Whoever read earlier was shown the same, from where it began to where it came. */
+/** An earlier read must match the final contents of the same offset range. */
 export function checkAgreement(verdict: Verdict, earlier: Shown, all: readonly Shown[]): void {
   const { topic, index, from, to, records } = earlier;
   const whole = all.find((each) => each.topic === topic && each.index === index);
@@ -127,7 +130,7 @@ export function checkAgreement(verdict: Verdict, earlier: Shown, all: readonly S
     return before?.offset !== offset || before.text !== text;
   });
   const isSame = at < 0 && records.length === now.length;
-  verdict.hold(isSame, "all who read committed records read the same", () => {
+  verdict.hold(isSame, "all read_committed readers see the same records", () => {
     const place = at < 0 ? now.length : at;
     const told = (record: ShownRecord | undefined): string =>
       record === undefined ? "nothing more" : `${record.text} at ${record.offset}`;

@@ -1,5 +1,5 @@
-// When partitions of one topic got a leader that may lack acknowledged records, because nobody who was in sync or
-// eligible was left: the metadata says so with the election.
+// Records the times of unclean leader elections in one topic. They happen when no in-sync or
+// eligible replica is left, so the new leader may lack acknowledged records.
 
 import { CommittedImage } from "../../../src/actors/controller/committed-image.ts";
 import { replaceMethod } from "../core/replace-method.ts";
@@ -20,7 +20,7 @@ export class UncleanElections {
     return this.#times.get(partition) ?? [];
   }
 
-  /** Watches until it is told not to. */
+  /** Starts watching. Returns a function that stops it. */
   begin(): () => void {
     const look = (image: CommittedImage, records: Advanced["records"]): void => {
       for (const { kind, value } of records) {

@@ -1,5 +1,5 @@
-// The high watermark and the log start only move forward, as one reader sees them. A deletion under
-// way when a worker dies may be undone by that, unless it has been answered; the log's end is not.
+// Checks that a reader never sees the high watermark or the log start offset decrease. The
+// exception: a worker crash may undo a deletion that wasn't acknowledged yet.
 
 import type { PartitionHistory } from "../workload/history.ts";
 import type { Verdict } from "../core/verdict.ts";
@@ -10,7 +10,7 @@ type Marks = {
   readonly lossGeneration: number;
 };
 
-/** One per reader: answers to different readers may overtake each other. */
+/** Use one checker per reader, because responses to different readers can overtake each other. */
 export class WatermarkChecker {
   private readonly verdict: Verdict;
   private readonly reader: string;
@@ -21,7 +21,7 @@ export class WatermarkChecker {
     this.reader = reader;
   }
 
-  /** `deaths`: how often a worker had died before the answer came. */
+  /** `deaths` is the number of worker crashes before this response. */
   heard(
     partition: PartitionHistory,
     { highWatermark, logStartOffset }: { highWatermark: number; logStartOffset: number },
@@ -43,7 +43,7 @@ export class WatermarkChecker {
       "the high watermark only moves forward",
       where(before.highWatermark, highWatermark),
     );
-    // A deletion may be seen before it has been noted and answered; a death then undoes it.
+    // A deletion can be visible before it's checkpointed and acknowledged. A crash then undoes it.
     const unanswered = deaths > 0 && before.logStartOffset > deletedUpTo;
     this.verdict.hold(
       before.logStartOffset <= logStartOffset || unanswered,

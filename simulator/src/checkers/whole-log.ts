@@ -1,6 +1,6 @@
-// What must hold of a partition's whole log once the world has calmed down: no acknowledged record is
-// missing, no record of an idempotent producer is there twice or out of order, and nothing was
-// deleted that nobody asked to be.
+// Checks a partition's entire log after the faults have stopped. No acknowledged record is missing,
+// idempotent producers have no duplicates or reordering, and no record was deleted without a
+// request.
 
 import type { PartitionHistory, Send } from "../workload/history.ts";
 import type { Verdict } from "../core/verdict.ts";
@@ -43,8 +43,8 @@ function checkAcked(verdict: Verdict, partition: PartitionHistory, log: WholeLog
 }
 
 /**
- * Where syncs are not waited for, a power cut takes an unsynced suffix, all of it, and nothing that
- * was acknowledged longer ago than the policy says.
+ * If acknowledgements don't wait for syncs, a power cut may lose records. They must form a complete
+ * suffix, and be no older than the flush policy allows.
  */
 function isInLostSuffix(
   partition: PartitionHistory,
@@ -63,7 +63,10 @@ function isInLostSuffix(
   });
 }
 
-/** Acknowledged before an earlier loss: of another stretch of the log, at perhaps the same offsets. */
+/**
+ * A record acknowledged before an earlier loss belongs to an older tail, whose offsets may have
+ * been reused.
+ */
 function wasBefore(partition: PartitionHistory, send: Send, lossMs: number): boolean {
   return partition.lossesAtMs.some((other) => other < lossMs && send.settledAtMs <= other);
 }
@@ -93,8 +96,8 @@ function checkOrder(verdict: Verdict, partition: PartitionHistory, log: WholeLog
 function checkDeleted(verdict: Verdict, partition: PartitionHistory, log: WholeLog): void {
   const { name, deletableUpTo, deletedUpTo, promise } = partition;
   const asked = log.logStartOffset <= deletableUpTo || promise.mayExpire;
-  verdict.hold(asked, "nothing is deleted that nobody asked to be", () => {
-    return `${name}: starts at ${log.logStartOffset}, deletion was asked up to ${deletableUpTo}`;
+  verdict.hold(asked, "no record is deleted without a request", () => {
+    return `${name}: starts at ${log.logStartOffset}, deletion was requested up to ${deletableUpTo}`;
   });
   const kept = log.logStartOffset >= deletedUpTo;
   verdict.hold(kept, "deleted records stay deleted", () => {
@@ -102,9 +105,8 @@ function checkDeleted(verdict: Verdict, partition: PartitionHistory, log: WholeL
   });
 }
 
-// What must hold of a compacted partition's whole log: of every key its last acknowledged record is
-// there, or a later one. Only a tombstone may go, when its time has come, and then nothing older of its
-// key may be left or come back. Everything else that has gone was superseded.
+// A compacted partition must keep each key's last acknowledged record, or a later one. The
+// exception is an expired tombstone, and then no older record with its key may remain.
 
 const keyOf = ({ record }: Send): string => (record.key ?? []).toString();
 
@@ -114,7 +116,7 @@ function checkLastOfKeys(
   log: WholeLog,
   nowMs: number,
 ): void {
-  // What a power cut has taken where syncs are not waited for is nobody's to say.
+  // We can't tell which unsynced records a power cut lost.
   if (partition.lossesAtMs.length > 0) return;
   const found = new Map<string, LoggedRecord>();
   for (const record of log.records) found.set(keyOf(record.send), record);
@@ -125,17 +127,17 @@ function checkLastOfKeys(
       const now = there === undefined ? "nothing" : `offset ${there.offset}`;
       const kind = last.record.value === null ? "tombstone" : "record";
       const { id, offset, settledAtMs } = last;
-      return `${partition.name}: ${kind} ${id} of key ${key} at ${offset}, acknowledged at ${settledAtMs.toFixed(3)}; there is ${now}`;
+      return `${partition.name}: ${kind} ${id} of key ${key} at ${offset}, acknowledged at ${settledAtMs.toFixed(3)}; found ${now}`;
     };
     const gone = tombstonesFrom(partition, last);
     verdict.hold(gone.length > 0, "compaction keeps the last record of every key", where);
     const isOver = gone.some((tombstone) => mayBeGone(partition, tombstone, nowMs));
-    verdict.hold(isOver, "a tombstone stays for its time", where);
-    verdict.hold(there === undefined, "what a tombstone has deleted is gone for good", where);
+    verdict.hold(isOver, "a tombstone stays for delete.retention.ms", where);
+    verdict.hold(there === undefined, "a key deleted by a tombstone stays deleted", where);
   }
 }
 
-/** By key: of what was acknowledged, the record with the highest offset. */
+/** Returns the acknowledged record with the highest offset for each key. */
 function lastAcked({ sends }: PartitionHistory): Map<string, Send> {
   const last = new Map<string, Send>();
   for (const send of sends) {
@@ -146,7 +148,7 @@ function lastAcked({ sends }: PartitionHistory): Map<string, Send> {
   return last;
 }
 
-/** The tombstones of a key that are, or may be, at the offset of its last record or behind. */
+/** Returns the key's tombstones that are, or may be, at or after its last record. */
 function tombstonesFrom({ sends }: PartitionHistory, last: Send): Send[] {
   const key = keyOf(last);
   return sends.filter((send) => {
@@ -157,7 +159,7 @@ function tombstonesFrom({ sends }: PartitionHistory, last: Send): Send[] {
   });
 }
 
-/** Of one that was never acknowledged nobody knows when it was written. */
+/** The write time of an unacknowledged tombstone is unknown, so it may have expired. */
 function mayBeGone({ promise, clockMoved }: PartitionHistory, send: Send, nowMs: number): boolean {
   if (clockMoved || send.outcome !== "ok") return true;
   return nowMs - send.settledAtMs >= (promise.tombstonesStayMs ?? Infinity);

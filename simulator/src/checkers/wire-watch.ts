@@ -1,6 +1,5 @@
-// Looks over the shoulder of simulated clients at the wire: every request gets exactly one answer, in
-// the order of the requests, or a closed connection; and none is forgotten once nothing is broken
-// any more.
+// Watches the clients' connections. Every request must get exactly one response, in request order,
+// unless the connection closes. Once the faults have stopped, no request may hang.
 
 import { FrameReader } from "../../../clients/node/src/frame-reader.ts";
 import { readRequestHeader } from "../../../protocol/src/kafka/frame.ts";
@@ -19,7 +18,7 @@ type Pending = {
   readonly version: number;
   readonly correlationId: number;
   readonly sentAtMs: number;
-  /** How long it may wait for what it asks for. */
+  /** Time that the request itself allows the broker to wait. */
   readonly mayWaitMs: number;
 };
 
@@ -49,7 +48,7 @@ class WatchedConnection {
       for (const frame of this.responses.push(chunk)) this.answered(frame);
     } catch (error) {
       if (!(error instanceof WireError)) throw error;
-      this.verdict.fail("answers are well-formed", `${this.who}: ${error.message}`);
+      this.verdict.fail("responses are well-formed", `${this.who}: ${error.message}`);
     }
   }
 
@@ -66,8 +65,8 @@ class WatchedConnection {
     const next = this.pending.shift();
     this.verdict.hold(
       next?.correlationId === correlationId,
-      "answers come in the order of the requests",
-      () => `${this.who}: answer ${correlationId} where ${next?.correlationId ?? "none"} was due`,
+      "responses arrive in request order",
+      () => `${this.who}: got response ${correlationId}, expected ${next?.correlationId ?? "none"}`,
     );
   }
 }
@@ -78,14 +77,14 @@ function acksOf(reader: Reader, version: number): number {
   return reader.int16();
 }
 
-/** Since KIP-903 the replica's id is told elsewhere. */
+/** From version 15, the replica id is a tagged field (KIP-903). */
 function maxWaitOf(reader: Reader, version: number): number {
   if (version < 15) reader.int32();
   return reader.int32();
 }
 
 export class WireWatch {
-  /** Requests that were answered, for the report. */
+  /** Number of responses, for the report. */
   answeredCount = 0;
   private readonly verdict: Verdict;
   private readonly nowMs: () => number;
@@ -96,7 +95,7 @@ export class WireWatch {
     this.nowMs = nowMs;
   }
 
-  /** The same port, watched for as long as its owner lives. */
+  /** Wraps the port so that its connections are watched until the owner ends. */
   watch(sockets: Sockets, owner: Life): Sockets {
     return {
       listen: (options, events) => sockets.listen(options, events),
@@ -125,8 +124,8 @@ export class WireWatch {
   }
 
   /**
-   * Once nothing is broken: every request is answered within this time, beyond that which it allows
-   * by itself. What was sent before `sinceMs` counts from then.
+   * Checks that no request has waited more than `withinMs` beyond its own maximum wait. Time before
+   * `sinceMs` doesn't count.
    */
   checkForgotten(sinceMs: number, withinMs: number): void {
     const nowMs = this.nowMs();
@@ -142,7 +141,7 @@ export class WireWatch {
     }
   }
 
-  /** What a client does itself to a connection leaves nobody waiting. */
+  /** Stops expecting responses when the client destroys the connection. */
   private wrap(connection: Connection, watched: WatchedConnection): Connection {
     return {
       remote: connection.remote,

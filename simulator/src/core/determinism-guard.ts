@@ -1,5 +1,5 @@
-// While a world runs nothing may ask the real clock or the real dice: whoever does would make two
-// runs of one seed differ, so it is told at once.
+// Makes the real clock, timers and `Math.random` throw while a world runs. Using them would make
+// two runs of the same seed differ.
 
 type Forbidden = readonly [owner: object, name: string];
 
@@ -13,7 +13,7 @@ const forbidden: readonly Forbidden[] = [
   [globalThis, "queueMicrotask"],
 ];
 
-/** Answers how to allow it all again. */
+/** Returns a function that restores the originals. */
 export function forbidChance(): () => void {
   const kept = forbidden.map(([owner, name]) => Object.getOwnPropertyDescriptor(owner, name));
   for (const [owner, name] of forbidden) {

@@ -1,6 +1,5 @@
-// A process that stands still and goes on later, as one does whose machine swaps or whose virtual
-// machine was paused: what comes meanwhile waits, and then comes all at once, timers first, as an event
-// loop has it. It does not know.
+// Pauses a simulated process, as swapping or a suspended VM would. Events queue up during the pause
+// and are delivered all at once afterward, timers first, like in Node's event loop.
 
 import type {
   Clock,
@@ -21,7 +20,7 @@ export class Freezer {
     return this.isFrozen;
   }
 
-  /** Nothing waits, nor would it. */
+  /** True if the process is running and no events are queued. */
   get isThrough(): boolean {
     return !this.isFrozen && this.held.length === 0 && this.timers.length === 0;
   }
@@ -47,7 +46,7 @@ export class Freezer {
       startTimer: (delayMs, fire) => {
         const timer: Partial<Timer> = { isOver: false };
         timer.handle = clock.startTimer(delayMs, () => {
-          // It may be stopped while it waits for the thaw.
+          // The timer may be stopped while it's queued.
           this.passTimer(() => {
             if (timer.isOver !== true) fire();
           });
@@ -78,7 +77,7 @@ export class Freezer {
     };
   }
 
-  /** Now, or with what else has come when it goes on. */
+  /** Runs the callback now, or queues it until the process resumes. */
   pass(run: () => void): void {
     if (this.isThrough) run();
     else this.held.push(run);

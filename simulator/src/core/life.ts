@@ -1,5 +1,5 @@
-// The life of one simulated process or worker: as long as it lasts its events happen; when it ends,
-// nothing of it happens any more: no timer, no completion, no byte. A restart is another life.
+// One incarnation of a simulated process or worker. After it ends, none of its timers, completions
+// or bytes are delivered. A restart creates a new `Life`.
 
 import type { Freezer } from "./freezer.ts";
 import type { Scheduler, SimEvent } from "./scheduler.ts";
@@ -7,7 +7,7 @@ import type { Scheduler, SimEvent } from "./scheduler.ts";
 export class Life {
   readonly name: string;
   readonly scheduler: Scheduler;
-  /** Of the process; none: it never stands still. */
+  /** Pauses the process. Undefined if it's never paused. */
   readonly freezer: Freezer | undefined;
   private ended = false;
   private readonly endings: (() => void)[] = [];
@@ -23,12 +23,12 @@ export class Life {
     return !this.ended;
   }
 
-  /** An event that happens only if this life lasts until then. */
+  /** Schedules an event that is dropped if this life ends first. */
   after(delayMs: number, label: string, run: () => void): SimEvent {
     const event: SimEvent = this.scheduler.after(delayMs, this.labelOf(label), () => {
       if (this.ended) return;
       if (this.freezer?.isThrough === false) {
-        // A timer may be stopped while it waits.
+        // A timer may be stopped while it's queued.
         const unlessOver = (): void => {
           if (!this.ended && !event.isCancelled) run();
         };
@@ -39,7 +39,7 @@ export class Life {
     return event;
   }
 
-  /** Called once when this life ends; at once when it has. */
+  /** Calls `run` once when this life ends, or immediately if it already has. */
   onEnd(run: () => void): void {
     if (this.ended) run();
     else this.endings.push(run);

@@ -1,5 +1,5 @@
-// Puts another method in the place of one, until it is mended: the last first, or one of a world that is over
-// would stay, and look at all that come after it.
+// Temporarily replaces a method or getter of a production class. Undo replacements in reverse
+// order. Otherwise a finished world's wrapper stays installed and affects later worlds.
 
 import { assert } from "../../../protocol/src/base/assert.ts";
 
@@ -9,12 +9,12 @@ export function replaceMethod<T extends object>(
   make: (kept: never) => unknown,
 ): () => void {
   const descriptor = Object.getOwnPropertyDescriptor(owner, name);
-  if (descriptor === undefined) throw new Error(`there is no ${name} to spoil`);
+  if (descriptor === undefined) throw new Error(`can't replace ${name}: no such property`);
   const value: unknown = make(descriptor.value as never);
   Object.defineProperty(owner, name, { value, configurable: true, writable: true });
   return () => {
     const isLast = Object.getOwnPropertyDescriptor(owner, name)?.value === value;
-    assert(isLast, `${name} was replaced again, and that is not mended yet`);
+    assert(isLast, `${name} was replaced again; undo that replacement first`);
     Object.defineProperty(owner, name, descriptor);
   };
 }
@@ -25,7 +25,7 @@ export function replaceGetter<T extends object, K extends keyof T & string>(
   value: (of: T) => T[K],
 ): () => void {
   const descriptor = Object.getOwnPropertyDescriptor(owner, name);
-  if (descriptor?.get === undefined) throw new Error(`there is no ${name} to spoil`);
+  if (descriptor?.get === undefined) throw new Error(`can't replace ${name}: no such property`);
   Object.defineProperty(owner, name, {
     configurable: true,
     get(this: T) {

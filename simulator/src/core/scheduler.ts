@@ -1,16 +1,18 @@
-// The heart of the simulator: one heap of events in virtual time. Whatever happens in a simulated
-// world is an event of this heap, and nothing else decides an order: events due at the same
-// microsecond come out in an order drawn from the seed, so the same seed is the same run.
+// The simulator's event loop: one heap of events in virtual time. Nothing else decides the order of
+// events. Ties within a microsecond are broken by the seed, so the same seed always gives the same
+// run.
 
 import { assert } from "../../../protocol/src/base/assert.ts";
 import { MinHeap } from "../../../protocol/src/base/heap.ts";
 import { Prng } from "../../../src/base/prng.ts";
 import { Trace } from "./trace.ts";
 
-/** Parts of a microsecond that order the events within it; a day of virtual time leaves 16 bits. */
+/**
+ * Number of tie-breaking slots per microsecond. With a day of virtual time, a double has 16 bits
+ * left for them.
+ */
 const TIES = 0x1_0000;
 
-/** One thing that will happen, unless it is cancelled before. */
 export type SimEvent = {
   readonly label: string;
   run: (() => void) | undefined;
@@ -30,12 +32,12 @@ export class Scheduler {
     this.ties = this.stream("scheduler");
   }
 
-  /** Random numbers of its own for one part of the world, untouched by what the others draw. */
+  /** Returns a named random stream, independent of the draws from all other streams. */
   stream(name: string): Prng {
     return new Prng(this.seed, name);
   }
 
-  /** Virtual milliseconds since the world began, with a fraction of whole microseconds. */
+  /** Virtual milliseconds since the world started, with microsecond precision. */
   nowMs(): number {
     return this.nowUs / 1000;
   }
@@ -48,9 +50,9 @@ export class Scheduler {
     return this.heap.size;
   }
 
-  /** Runs `run` after the delay, rounded up to a whole microsecond: late at most, never early. */
+  /** Runs `run` after the delay, rounded up to a whole microsecond. */
   after(delayMs: number, label: string, run: () => void): SimEvent {
-    // The words for it only when they are needed: this is the hottest line of all.
+    // Build the message only on failure, because this is the simulator's hottest path.
     const isSane = delayMs >= 0 && delayMs < 1e12;
     if (!isSane) assert(isSane, `a delay of ${delayMs} ms for ${label}`);
     const event: SimEvent = { label, run, isCancelled: false };
@@ -59,13 +61,13 @@ export class Scheduler {
     return event;
   }
 
-  /** The event will not happen; no effect when it has. */
+  /** Has no effect on an event that already ran. */
   cancel(event: SimEvent): void {
     event.run = undefined;
     event.isCancelled = true;
   }
 
-  /** Lets the next event happen. False when there is none. */
+  /** Runs the next event. Returns false if no event is left. */
   step(): boolean {
     for (;;) {
       const key = this.heap.peekKey();
@@ -83,7 +85,7 @@ export class Scheduler {
     }
   }
 
-  /** Lets everything due within the span happen; the time is then that much later. */
+  /** Runs all events due within the span, then advances the clock to its end. */
   runFor(spanMs: number): void {
     const untilUs = this.nowUs + Math.ceil(spanMs * 1000);
     for (let key = this.nextKey(); key !== undefined && key < untilUs + 1; key = this.nextKey()) {
@@ -92,12 +94,12 @@ export class Scheduler {
     this.nowUs = untilUs;
   }
 
-  /** Time passes though nothing happens. */
+  /** Advances the clock without running events. */
   advanceTo(timeMs: number): void {
     this.nowUs = Math.max(this.nowUs, Math.ceil(timeMs * 1000));
   }
 
-  /** Runs until the condition holds; false when the span passed or nothing is left before it did. */
+  /** Runs until the condition holds. Returns false if the time or the events run out first. */
   runUntil(condition: () => boolean, withinMs: number): boolean {
     const untilUs = this.nowUs + Math.ceil(withinMs * 1000);
     while (!condition()) {
@@ -108,7 +110,7 @@ export class Scheduler {
     return true;
   }
 
-  /** The key of the next event that has not been cancelled. */
+  /** Returns the key of the next event that isn't canceled. */
   private nextKey(): number | undefined {
     while (this.heap.size > 0 && this.heap.peek()?.run === undefined) this.heap.pop();
     return this.heap.peekKey();

@@ -1,15 +1,15 @@
-// What a simulated run leaves behind: a rolling 64-bit hash over everything that happened, which two
-// runs of one seed must share, and the last few lines for whoever has to find out why one failed.
+// The trace of a run: a rolling 64-bit hash of all events, which must be equal for two runs of one
+// seed, and the last few lines for debugging a failure.
 
 import { fnv1a32 } from "../../../protocol/src/base/hash.ts";
 
 const LINES_KEPT = 400;
 
-/** Text that costs nothing unless somebody reads it. */
+/** A function is only called if the line is printed. */
 type Line = { readonly atMs: number; readonly text: string | (() => string) };
 
 export class Trace {
-  /** Called with every line as it is made: `--verbose`. */
+  /** Receives every line, for `--verbose`. */
   onLine: ((line: string) => void) | undefined;
   private low = 0x811c9dc5 | 0;
   private high = 0x9e3779b9 | 0;
@@ -29,7 +29,7 @@ export class Trace {
     let hash = this.hashes.get(text);
     if (hash === undefined) {
       hash = fnv1a32(text);
-      // Labels repeat; free text does not and must not fill the memory.
+      // Labels repeat, but free text doesn't and would grow the cache without limit.
       if (this.hashes.size < 10_000) this.hashes.set(text, hash);
     }
     this.note(hash);

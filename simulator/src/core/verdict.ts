@@ -1,8 +1,8 @@
-// The first broken invariant of a run. It is noted and not thrown: an exception inside a worker is the
-// worker's own affair, and a checker must be heard from anywhere.
+// Holds the first invariant violation of a run. Checkers record it instead of throwing, because a
+// worker would catch the exception and treat it as its own crash.
 
 export type Violation = {
-  /** Which promise was broken, in a few words that stay the same from seed to seed. */
+  /** Short name of the invariant, the same for every seed. */
   readonly invariant: string;
   readonly detail: string;
   readonly atMs: number;
@@ -20,7 +20,7 @@ export class Verdict {
     this.violation ??= { invariant, detail, atMs: this.nowMs() };
   }
 
-  /** Notes the violation unless the condition holds; answers whether it does. */
+  /** Records a violation if the condition is false. Returns the condition. */
   hold(condition: boolean, invariant: string, detail: () => string): boolean {
     if (!condition) this.fail(invariant, detail());
     return condition;

@@ -1,5 +1,5 @@
-// Disk faults in a world of several nodes. Each is a disk that doesn't hold what its node last wrote to it: an older copy,
-// an empty one, another node's, one that is missing, read-only, full, hanging or failed.
+// Disk faults for cluster worlds. A disk is replaced by an older copy, an empty disk or another
+// node's, or it goes missing, turns read-only, fills up, hangs or fails.
 
 import type { Prng } from "../../../src/base/prng.ts";
 import type { ClusterFault, DiskFaultName } from "../worlds/cluster/plan.ts";
@@ -15,11 +15,11 @@ export type DiskVictims = {
   readonly nodes: readonly SimNode[];
   /** Number of data directories of each node. */
   readonly directories: number;
-  /** Whether the cluster can do without what this node has on disk. */
+  /** True if the cluster can survive losing this node's data. */
   mayLoseDisk(node: SimNode): boolean;
-  /** The same for a disk that fails and is repaired later. */
+  /** True if the cluster can survive a temporary failure of this node's disk. */
   mayFailDisk(node: SimNode): boolean;
-  /** Records that the node has acknowledged may be missing on its disk. */
+  /** Marks the node's disk as possibly missing acknowledged records. */
   suspect(node: SimNode): void;
   later(afterMs: number, run: () => void): void;
 };
@@ -29,7 +29,7 @@ export class DiskFaults {
   readonly #prng: Prng;
   /** The latest backup of each node. */
   readonly #copies = new Map<SimNode, SimDisk>();
-  /** Nodes that keep a directory offline until they start again. */
+  /** Nodes that keep a directory offline until they restart. */
   readonly #failed = new Set<SimNode>();
 
   constructor(victims: DiskVictims, prng: Prng) {
@@ -78,7 +78,7 @@ export class DiskFaults {
     if (this.#failed.delete(node)) this.#restartWith(node, this.#directories);
   }
 
-  /** Copies a node that has stopped, or takes a snapshot of its file systems while it runs. */
+  /** Stops the node and copies its disk, or takes a snapshot while it runs. */
   #backUp(node: SimNode): void {
     const copy = (): void => void this.#copies.set(node, node.disk.copy(this.#prng));
     if (this.#prng.chance(0.3)) return copy();
@@ -140,7 +140,7 @@ export class DiskFaults {
     this.#untilRestart(fault, node);
   }
 
-  /** The node has to refuse the start, and leave its own directories as they are. */
+  /** The node must refuse to start, and leave its own directories unchanged. */
   #addForeign(fault: ClusterFault, node: SimNode): void {
     const other = this.#victims.nodes[(fault.others[0] ?? 0) - 1];
     if (other?.state !== "up") return;
@@ -149,7 +149,10 @@ export class DiskFaults {
     this.#untilRestart(fault, node);
   }
 
-  /** Kills the node and takes these directories from a copy; null: empty ones. Returns the disk as it was. */
+  /**
+   * Kills the node and replaces the directories with those in `copy`, or with empty ones if it's
+   * null. Returns the old disk.
+   */
   #swap(node: SimNode, directories: readonly string[], copy: SimDisk | null): SimDisk {
     node.kill();
     const before = node.disk;

@@ -1,8 +1,7 @@
-// Carries out the faults of a plan on the nodes of a world, and mends everything in the end, or of some
-// nodes only.
+// Injects a plan's faults into a cluster, and later heals some or all of its nodes.
 //
-// Envelopes between nodes come in order and once as long as their stream lasts (the Peers port's
-// contract). Late, doubled or out of order they can only be across a stream that breaks: `tear`.
+// The Peers port delivers envelopes once and in order on each stream. Only the `tear` fault, which
+// breaks a stream, can duplicate or reorder them.
 
 import type { Prng } from "../../../src/base/prng.ts";
 import type { ClusterFault, ClusterPlan, Moment } from "../worlds/cluster/plan.ts";
@@ -16,7 +15,7 @@ import type { Scheduler } from "../core/scheduler.ts";
 import type { SimNode } from "../worlds/sim-node.ts";
 import { isAboutTransactions, pathOf } from "./faulty-disk.ts";
 
-/** A moment bad enough comes within this time, or any other will do. */
+/** Longest wait for a fault's trigger. After that, the fault fires anyway. */
 const MOMENT_WITHIN_MS = 300;
 const STOP_WITHIN_MS = 5_000;
 const LINGER_MS = 1_500;
@@ -35,7 +34,7 @@ export class ClusterFaults {
   private readonly calmDisk: SimDiskOptions;
   private readonly disks: DiskFaults;
   private isOver = false;
-  /** Nodes that are well. */
+  /** Healed nodes. */
   private readonly spared = new Set<SimNode>();
 
   constructor(victims: ClusterVictims, calmDisk: SimDiskOptions) {
@@ -56,8 +55,8 @@ export class ClusterFaults {
   }
 
   /**
-   * These are as they should be, and stay so; what is between them as well. What is broken of the others
-   * stays broken.
+   * Stops injecting faults, and heals these nodes and the network between them. Other nodes keep
+   * their faults.
    */
   heal(nodes: readonly SimNode[]): void {
     const { network } = this.victims;

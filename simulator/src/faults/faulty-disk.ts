@@ -1,5 +1,4 @@
-// A disk that misbehaves: stands between a worker and its disk and does something else with some of the
-// operations.
+// Wraps a worker's Disk port to intercept some of its operations.
 
 import type { Outcome } from "../../../protocol/src/base/outcome.ts";
 import { success } from "../../../protocol/src/base/outcome.ts";
@@ -11,7 +10,7 @@ type Done = (outcome: Outcome<unknown>) => void;
 
 export type Misdeed = (request: DiskRequest, done: Done, pass: Disk["submit"]) => boolean;
 
-/** `misdeed` answers true when it has taken the operation upon itself. */
+/** `intercept` returns true if it has handled the operation. */
 export function spoiltDisk(disk: Disk, misdeed: Misdeed): Disk {
   const pass: Disk["submit"] = (request, done) => disk.submit(request, done);
   return {
@@ -19,7 +18,7 @@ export function spoiltDisk(disk: Disk, misdeed: Misdeed): Disk {
   };
 }
 
-/** An operation that is answered and not carried out. */
+/** Reports success for an operation without running it. */
 export function neverDone(life: Life, done: Done): true {
   life.after(0.1, "spoilt disk", () => done(success(null)));
   return true;
@@ -29,7 +28,7 @@ export function pathOf({ operation, args }: DiskRequest): string {
   return operation === "rename" ? args.to : args.path;
 }
 
-/** What a coordinator writes down about transactions, or about the offsets in them. */
+/** True for operations on the transaction log or the offsets log. */
 export function isAboutTransactions(request: DiskRequest): boolean {
   const path = pathOf(request);
   return path.includes(TRANSACTIONS_TOPIC) || path.includes(OFFSETS_TOPIC);

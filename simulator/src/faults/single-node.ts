@@ -1,5 +1,5 @@
-// The faults of a world: each kind comes again and again after random times, as long as the world is
-// in its faulty part; then everything is mended.
+// Injects faults into a single-node world. Each kind repeats at random intervals until the world is
+// healed.
 
 import type { Prng } from "../../../src/base/prng.ts";
 import type { DiskRequest } from "../../../src/runtime/ports.ts";
@@ -12,11 +12,11 @@ import { isAboutTransactions } from "./faulty-disk.ts";
 import { faultNames } from "../worlds/single/config.ts";
 import type { FaultName } from "../worlds/single/config.ts";
 
-/** A moment bad enough comes within this time, or any other will do. */
+/** Longest wait for a bad moment. After that, the fault fires anyway. */
 const BAD_MOMENT_MS = 200;
 const turningPoints = ["rename", "syncDirectory", "truncate", "unlink", "create"] as const;
 
-/** What faults may reach for. */
+/** The parts of the world that faults act on. */
 export type Victims = {
   readonly scheduler: Scheduler;
   readonly network: SimNetwork;
@@ -30,11 +30,11 @@ export type Victims = {
 };
 
 export class Faults {
-  /** How often each kind has happened. */
+  /** Number of faults of each kind so far. */
   readonly counts = new Map<FaultName, number>();
   private readonly victims: Victims;
   private readonly prng: Prng;
-  /** The disk as it is when nothing is wrong with it. */
+  /** The disk's options without faults. */
   private readonly calmDisk: SimDiskOptions;
   private active = true;
 
@@ -45,12 +45,15 @@ export class Faults {
     for (const name of faultNames) if (means[name] > 0) this.again(name, means[name]);
   }
 
-  /** What a restart alone can mend. A disk that was full, or met a shortage, has lost nothing. */
+  /**
+   * True after a disk error, which only a restart repairs. A full disk or a resource shortage loses
+   * no data.
+   */
   get diskFailed(): boolean {
     return this.counts.has("diskError");
   }
 
-  /** No more faults; what they broke is whole again, but for what nobody can mend. */
+  /** Stops injecting faults and repairs everything that can be repaired. */
   heal(): void {
     this.active = false;
     const { network, disk, node } = this.victims;
@@ -67,8 +70,8 @@ export class Faults {
   }
 
   /**
-   * A sync that fails loses what was not synced, for those who did not wait for it: what they were
-   * told before it failed, and what they still heard after.
+   * A failed sync loses unsynced records, including ones acknowledged after the failure. They
+   * disappear when the worker restarts.
    */
   workerStarts(): void {
     if (this.diskFailed) this.maybeLost();
@@ -144,7 +147,7 @@ export class Faults {
     }
   }
 
-  /** Now, or right before the disk would have done the next thing that order is made of. */
+  /** Runs the fault now, or just before the next disk operation that durability depends on. */
   private atBadMoment(run: () => void): void {
     const { disk } = this.victims;
     if (this.prng.chance(0.3)) return run();
@@ -172,7 +175,7 @@ export class Faults {
     return ({ operation }) => operations.includes(operation);
   }
 
-  /** One operation of one kind fails, anywhere. */
+  /** Fails the next sync, write or read, on any file. */
   private failDisk(): void {
     const { disk } = this.victims;
     const kind = this.prng.pick(["datasync", "datasync", "write", "read"] as const);

@@ -1,14 +1,14 @@
-// The simulated Clock port. Monotonic time is the scheduler's, at a rate of its own; the wall clock
-// may be set, jump and drift; timers are late by chance, never early.
+// The simulated Clock port. Monotonic time follows the scheduler at the machine's own rate. The
+// wall clock can jump and drift. Timers fire randomly late, but never early.
 
 import type { Prng } from "../../../src/base/prng.ts";
 import type { Clock, TimerHandle } from "../../../src/runtime/ports.ts";
 import type { Life } from "../core/life.ts";
 import type { SimEvent } from "../core/scheduler.ts";
 
-/** The wall clock of one machine: what faults move. Outlives the processes on it. */
+/** A machine's wall clock, which faults can move. It outlives the machine's processes. */
 export class SimWall {
-  /** How fast the machine's oscillator is: monotonic time and timers go by it. */
+  /** Speed of the machine's oscillator, which drives monotonic time and timers. 1 is exact. */
   readonly ticking: number;
   private readonly startMs: number;
   private offsetMs: number;
@@ -25,7 +25,7 @@ export class SimWall {
     return Math.floor(this.offsetMs + (virtualMs - this.sinceMs) * this.rate);
   }
 
-  /** Right again, as if nothing had ever been done to it. */
+  /** Undoes all jumps and drift. */
   reset(): void {
     this.offsetMs = this.startMs;
     this.sinceMs = 0;
@@ -58,7 +58,7 @@ export class SimClock implements Clock {
     this.wall = wall;
     this.prng = prng;
     this.latenessMs = latenessMs;
-    // A process counts from some start of its own: nothing may compare it across restarts.
+    // Each process has its own origin, so monotonic times can't be compared across restarts.
     this.startedAtMs = life.scheduler.nowMs() - prng.below(1_000_000);
   }
 
@@ -72,7 +72,7 @@ export class SimClock implements Clock {
 
   startTimer(delayMs: number, fire: () => void): TimerHandle {
     const late = this.prng.float() * this.latenessMs * (this.prng.below(64) === 0 ? 20 : 1);
-    // A millisecond at least, as setTimeout has it.
+    // At least one millisecond, like setTimeout.
     const ownMs = Math.max(1, delayMs) / this.wall.ticking;
     return { timer: this.life.after(ownMs + late, "timer", fire) };
   }
@@ -83,7 +83,8 @@ export class SimClock implements Clock {
 
   soon(run: () => void): void {
     this.laters.push(run);
-    // A little time passes, so that a worker which never ends its run still lets the world go on.
+    // Take a little time, so that a worker that is always busy doesn't starve the rest of the
+    // world.
     const delayMs = 0.001 + this.prng.float() * 0.02;
     this.life.after(delayMs, "soon", () => this.laters.shift()?.());
   }

@@ -1,6 +1,5 @@
-// A simulated TCP connection: a pair of pipes over the simulated network, each end with its owner. It is cut into
-// pieces anywhere, reset, torn, left half-open by a machine that lost its power, and read as slowly as its owner
-// likes.
+// A simulated TCP connection: two pipes, one in each direction. Bytes arrive in arbitrary chunks,
+// and readers can be slow. The connection can be reset, torn, or left half-open by a power cut.
 
 import type { Outcome } from "../../../protocol/src/base/outcome.ts";
 import { failure, success } from "../../../protocol/src/base/outcome.ts";
@@ -17,7 +16,7 @@ export class SimConnection implements Connection {
   certifiedName: string | null = null;
   certifiedNode: number | undefined;
   peer: SimConnection | undefined;
-  /** From here to the peer. The peer's is where our bytes come from. */
+  /** Outgoing pipe. Incoming bytes use the peer's. */
   readonly out: Pipe;
   private readonly machine: SimMachine;
   private readonly peerMachine: SimMachine;
@@ -48,11 +47,11 @@ export class SimConnection implements Connection {
       drained: () => this.hearDrained(),
     });
     machine.add(this);
-    // The kernel closes what a process leaves behind.
+    // The kernel closes a dead process's sockets.
     life.onEnd(() => this.destroy());
   }
 
-  /** Of the machine at the other end. */
+  /** Name of the machine at the other end. */
   get peerName(): string {
     return this.peerMachine.name;
   }
@@ -61,7 +60,7 @@ export class SimConnection implements Connection {
     return this.ending === "open";
   }
 
-  /** From now on the owner hears what happens; until then nothing may arrive. */
+  /** Starts delivering events to the owner. Incoming bytes wait until then. */
   tell(events: ConnectionEvents): void {
     this.events = events;
     if (!this.isOpen) this.tellClosed();
@@ -93,7 +92,9 @@ export class SimConnection implements Connection {
     if (this.peerEnded) this.closeWhenFlushed();
   }
 
-  /** Closes as the kernel does: with a reset when something is left unread, or by the dice. */
+  /**
+   * Closes like the kernel does: with a reset if there are unread bytes, and sometimes at random.
+   */
   destroy(): void {
     if (!this.isOpen) return;
     const unread = (this.peer?.out.unreadBytes ?? 0) > 0;
@@ -102,7 +103,7 @@ export class SimConnection implements Connection {
     this.close(success(null));
   }
 
-  /** A fault: the connection breaks in the middle, for both sides. */
+  /** Fault: resets the connection at both ends. */
   reset(): void {
     if (!this.isOpen) return;
     this.sendReset("reset by the network");
@@ -110,8 +111,8 @@ export class SimConnection implements Connection {
   }
 
   /**
-   * A fault: this end knows at once, and its owner may open another connection; the other end still hears what
-   * was on its way, beside what comes on the new one, and of the break only later.
+   * Fault: this end closes immediately, so its owner may reconnect. The other end still receives
+   * the bytes in flight, mixed with traffic on the new connection, and sees the reset later.
    */
   tear(laterMs: number): void {
     if (!this.isOpen) return;
@@ -121,30 +122,30 @@ export class SimConnection implements Connection {
     peer?.life.after(laterMs, "torn", () => peer.hearReset("torn by the network"));
   }
 
-  /** The machine is gone without a word. */
+  /** Fault: the machine loses power without notifying the peer. */
   vanish(): void {
     if (!this.isOpen) return;
     this.ending = "vanished";
     this.machine.remove(this);
     this.out.close();
     this.machine.addVanished(this);
-    // Keep-alive: it may take a minute.
+    // The peer finds out by keep-alive, which can take a minute.
     const { prng, scheduler } = this.machine.network;
     const delayMs = prng.float() * (prng.below(2) === 0 ? 2_000 : 60_000);
     scheduler.after(delayMs, "keep-alive", () => this.denyEverything());
   }
 
-  /** The machine, once it is back, knows nothing of the connection and says so. */
+  /** Resets the peer once the machine is back, because it no longer knows the connection. */
   denyEverything(): void {
     const { peer } = this;
     if (peer === undefined || !peer.isOpen) return;
-    if (this.machine.powered) return peer.hearReset("the other side knows nothing of it");
+    if (this.machine.powered) return peer.hearReset("the peer doesn't know this connection");
     const { network } = this.machine;
     network.scheduler.after(100, "retransmission", () => this.denyEverything());
   }
 
   hearBytes(chunk: Uint8Array): void {
-    // Bytes for someone who is no longer there are answered with a reset.
+    // A closed socket responds to data with a reset.
     if (this.ending === "closed") return this.sendReset("the other side is closed");
     if (this.ending === "vanished") return this.denyEverything();
     if (!this.isOpen || !this.life.alive) return;
@@ -203,32 +204,31 @@ export class SimConnection implements Connection {
   }
 }
 
-// One direction of a simulated TCP connection: bytes leave in the order written, cut anywhere, arrive
-// later, and wait for a receiver who may be slow. What does not fit the window waits with the sender.
+// One direction of a connection. Bytes are split at random and arrive in order. Bytes that don't
+// fit the window wait at the sender.
 
-/** How a wire behaves; drawn per world. */
+/** Network behavior, drawn for each world. */
 export type WireOptions = {
   readonly latencyMs: number;
-  /** Bytes on their way and unread at most: the kernel's buffers on both sides. */
+  /** Maximum bytes in flight or unread: the kernel buffers on both sides. */
   readonly windowBytes: number;
-  /** The largest piece that arrives at once; one in eight is only a few bytes. */
+  /** Maximum segment size. One segment in eight is only a few bytes. */
   readonly segmentBytesMax: number;
 };
 
-/** So many of the segments that waited through a pause are on their way to being heard at a time. */
+/** Maximum number of deliveries scheduled at once for segments that queued up during a pause. */
 const HEARINGS_MAX = 16;
 
 type PipeEvents = {
-  /** Schedules an arrival; the pipe keeps their order, whatever the delays. */
+  /** Schedules an arrival. The pipe preserves order regardless of the delays. */
   travel(arrive: () => void): void;
   bytes(chunk: Uint8Array): void;
-  /** The sender has ended, and every byte before it has been heard. */
+  /** Called after the sender has ended and all its bytes are delivered. */
   ended(): void;
-  /** Nothing waits with the sender any more. */
+  /** Called when the send queue becomes empty. */
   drained(): void;
 };
 
-/** What travels: bytes, or the end of the stream. */
 type Segment = Uint8Array | "end";
 
 class Pipe {
@@ -241,7 +241,7 @@ class Pipe {
   private endSent = false;
   private travelling: Segment[] = [];
   private arrived: Segment[] = [];
-  /** Bytes travelling or arrived and not yet heard. */
+  /** Bytes sent but not yet delivered. */
   private windowUsed = 0;
   private paused = false;
   private hearings = 0;
@@ -260,7 +260,8 @@ class Pipe {
   write(chunks: readonly Uint8Array[]): void {
     if (this.closed || this.endQueued) return;
     for (const chunk of chunks) {
-      // By reference, as a real socket has it: who changes a chunk before it has left sends that.
+      // Keep a reference like a real socket does, so that changing a queued chunk changes the bytes
+      // sent.
       this.unsent.push(chunk);
       this.unsentBytes += chunk.byteLength;
     }
@@ -272,19 +273,19 @@ class Pipe {
     this.pump();
   }
 
-  /** Ends with what has left; what still waits with the sender is lost. */
+  /** Drops unsent bytes and ends the stream. */
   abandon(): void {
     this.forgetUnsent();
     this.end();
   }
 
-  /** What has left arrives; what waits with the sender is lost, and nobody hears of an end. */
+  /** Drops unsent bytes without ending the stream. Bytes in flight still arrive. */
   forgetUnsent(): void {
     this.unsent = [];
     this.unsentBytes = 0;
   }
 
-  /** Nothing more is sent, arrives or is heard. */
+  /** Stops all sending and delivery. */
   close(): void {
     this.closed = true;
     this.forgetUnsent();
@@ -303,7 +304,7 @@ class Pipe {
   }
 
   private pump(): void {
-    // Not for every byte of room: a receiver opens its window when half of it is free.
+    // Like a real receiver, open the window only when half of it is free.
     if (this.windowUsed * 2 > this.wire.windowBytes) return;
     while (!this.closed && this.unsentBytes > 0 && this.windowUsed < this.wire.windowBytes) {
       const segment = this.cut(this.wire.windowBytes - this.windowUsed);
@@ -345,8 +346,8 @@ class Pipe {
   }
 
   /**
-   * One event per waiting segment, so that a pause in the middle holds back the rest; and only a few
-   * ahead, because whoever pauses again at once makes them all come for nothing.
+   * Schedules one event per queued segment, so that another pause holds back the rest. Only a few
+   * are scheduled ahead, because a pause wastes them.
    */
   private hearMoreLater(): void {
     while (this.hearings < Math.min(this.arrived.length, HEARINGS_MAX)) {

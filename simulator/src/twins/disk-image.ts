@@ -1,6 +1,6 @@
-// What a simulated disk holds: for every file what a power cut cannot touch and, in order, what it
-// can; for every directory the same of its names. Contents and names are lost apart from each other
-// (ALICE, OSDI'14): a file may keep its bytes and lose its name, or the other way round.
+// The contents of a simulated disk. Each file and directory has a durable state and an ordered list
+// of unsynced changes, which a power cut may lose. Contents and names are lost independently
+// (ALICE, OSDI'14): a file can keep its bytes and lose its name, or the reverse.
 
 import type { Prng } from "../../../src/base/prng.ts";
 import type { MemoryNode, NameChange } from "../../../src/storage/memory-disk.ts";
@@ -21,16 +21,19 @@ type ContentChange =
 type Names = Map<string, MemoryNode<SimFile>>;
 type NameState = { readonly durable: Names; pending: (readonly NameChange<SimFile>[])[] };
 
-/** How much of what was not synced outlives a power cut, drawn for each file and each directory. */
+/** The unsynced changes that survive a power cut, drawn for each file and directory. */
 type Survival = "all" | "none" | "prefix" | "any";
 const SURVIVALS: readonly Survival[] = ["all", "none", "prefix", "any"];
 
-/** A file as the running system sees it, with what is under it. */
+/** A file as the running system sees it, plus its durable state. */
 export class SimFile extends MemoryFile {
   private durable = new MemoryFile();
   private pending: ContentChange[] = [];
   private rewrites = 0;
-  /** Number of times that it was put in place from a copy: as a new inode number, this tells it from the original. */
+  /**
+   * Number of times the file was restored from a copy. Like an inode number, this distinguishes it
+   * from the original.
+   */
   restores = 0;
 
   override write(position: number, bytes: Uint8Array): void {
@@ -43,7 +46,7 @@ export class SimFile extends MemoryFile {
     this.pending.push({ kind: "truncate", size });
   }
 
-  /** A file with the same bytes, all of them on disk. */
+  /** Returns a fully synced copy. */
   duplicate(): SimFile {
     const file = new SimFile();
     file.become(this.copy());
@@ -51,7 +54,10 @@ export class SimFile extends MemoryFile {
     return file;
   }
 
-  /** What a power cut cannot touch. The count grows whenever it may be other than longer. */
+  /**
+   * The content that survives a power cut. `rewrites` increases on every change that may not be a
+   * pure append.
+   */
   get surely(): { readonly content: MemoryFile; readonly rewrites: number } {
     return { content: this.durable, rewrites: this.rewrites };
   }
@@ -67,8 +73,8 @@ export class SimFile extends MemoryFile {
   }
 
   /**
-   * The device refused the pages. The kernel has marked them clean all the same, so that the next sync
-   * has nothing to do and succeeds; until they are dropped they still read as if nothing had happened.
+   * The device rejects the dirty pages, but the kernel marks them clean, so the next sync succeeds.
+   * Reads return the lost data until the pages are evicted.
    */
   failSync(prng: Prng): void {
     this.pending = [];
@@ -88,7 +94,7 @@ export class SimFile extends MemoryFile {
     this.become(content.copy());
   }
 
-  /** One bit of what is surely on disk goes bad. False when nothing is. */
+  /** Flips one durable bit. Returns false if the file has no durable bytes. */
   flipBit(prng: Prng): boolean {
     if (this.durable.sizeBytes === 0) return false;
     const position = prng.below(this.durable.sizeBytes);
@@ -97,7 +103,7 @@ export class SimFile extends MemoryFile {
       const byte = content.read(position, 1);
       if (byte.length === 0) continue;
       byte[0] = byte[0]! ^ mask;
-      // Not a write of the system's: nothing that a sync or a power cut would know of.
+      // Bypass the list of unsynced changes, because this isn't a write by the system.
       MemoryFile.prototype.write.call(content, position, byte);
     }
     return true;
@@ -117,7 +123,7 @@ function apply(content: MemoryFile, change: ContentChange): void {
   else content.truncate(change.size);
 }
 
-/** Kept, lost, torn between sectors, or nothing but the new length. */
+/** Keeps the change, loses it, tears it at sector boundaries, or keeps only the new length. */
 function applyByChance(content: MemoryFile, change: ContentChange, prng: Prng): void {
   const fate = prng.below(4);
   if (fate === 0) return;
@@ -152,7 +158,7 @@ export class DiskImage {
     state.pending = [];
   }
 
-  /** The names in a directory that a power cut cannot touch; none where there is no such directory. */
+  /** Returns the directory's durable entries, or an empty map if it doesn't exist. */
   surelyIn(path: string): ReadonlyMap<string, MemoryNode<SimFile>> {
     let directory: MemoryNode<SimFile> | undefined = this.tree.root;
     for (const name of path.split("/").filter((each) => each !== "")) {
@@ -162,7 +168,7 @@ export class DiskImage {
     return directory instanceof MemoryDirectory ? this.namesOf(directory).durable : nothing;
   }
 
-  /** Copies what `source` holds, as the running system sees it; nothing of the copy can be lost any more. */
+  /** Copies the current contents of `source`. The copy is fully synced. */
   copyFrom(source: DiskImage): void {
     const copyOf = (from: MemoryDirectory<SimFile>, to: MemoryDirectory<SimFile>): void => {
       for (const [name, node] of from.entries) {
@@ -177,7 +183,10 @@ export class DiskImage {
     copyOf(source.tree.root, this.tree.root);
   }
 
-  /** Puts a top directory of `source` in the place of the one here. Null: a new disk is mounted there. */
+  /**
+   * Replaces a top-level directory with one from `source`, or with an empty one if `source` is
+   * null.
+   */
   replaceTop(name: string, source: DiskImage | null, sourceName: string): void {
     const { root } = this.tree;
     const node = source?.tree.root.entries.get(sourceName) ?? new MemoryDirectory<SimFile>();
@@ -194,7 +203,7 @@ export class DiskImage {
     }
   }
 
-  /** What is left is what the next start finds, and all of it is on disk. */
+  /** Randomly keeps or drops unsynced changes. The result is durable. */
   powerCut(prng: Prng): void {
     const files = new Set<SimFile>();
     this.cutNames(this.tree.root, prng, files);
@@ -210,12 +219,12 @@ export class DiskImage {
         survival === "all" ||
         (survival === "prefix" && at < count) ||
         (survival === "any" && prng.chance(0.5));
-      // A rename of a name that was never made does nothing.
+      // Renaming an entry whose creation was lost has no effect.
       if (isKept) applyNames(state.durable, changes);
     }
     state.pending = [];
     directory.entries.clear();
-    // Sorted, so that what is drawn for each does not depend on the order of making.
+    // Sort, so that the random draws don't depend on creation order.
     for (const [name, node] of [...state.durable].sort(([a], [b]) => (a < b ? -1 : 1))) {
       directory.entries.set(name, node);
       if (node instanceof MemoryDirectory) this.cutNames(node, prng, files);

@@ -1,8 +1,8 @@
-// The simulated Disk port. Operations take their time and are answered later, those of one path in
-// order. What has not been synced may be lost, kept or torn by a power cut; syncs fail once and then
-// lie, the disk fills up, reads fail, bits flip, and now and then everything stands still.
+// The simulated Disk port. Operations complete after a random delay, in order for each path. A
+// power cut keeps, loses or tears unsynced data. A sync can fail once and then falsely succeed. The
+// disk can also fill up, fail reads, flip bits and hang.
 //
-// The disk outlives the processes that use it: each life of a node gets a port of its own.
+// The disk outlives the processes that use it. Each incarnation of a node gets its own port.
 
 import type { Prng } from "../../../src/base/prng.ts";
 import type { FaultCode, Outcome } from "../../../protocol/src/base/outcome.ts";
@@ -21,10 +21,10 @@ import { DiskImage, SimFile } from "./disk-image.ts";
 export type SimDiskOptions = {
   readonly latencyMs: number;
   readonly syncLatencyMs: number;
-  /** How many operations in a thousand take up to `stallMs`. */
+  /** Operations per thousand that take up to `stallMs`. */
   readonly stallsPerMille: number;
   readonly stallMs: number;
-  /** How many of each kind in a thousand fail with EIO. */
+  /** Operations per thousand of each kind that fail with EIO. */
   readonly readFaultsPerMille: number;
   readonly writeFaultsPerMille: number;
   readonly syncFaultsPerMille: number;
@@ -42,7 +42,7 @@ export const calmDisk: SimDiskOptions = {
 
 /** Size of a disk without a quota. */
 const SPACE_BYTES = 2 ** 40;
-/** A disk that stands still is asked again so often. */
+/** A hung operation is checked again at this interval. */
 const STILL_MS = 5;
 
 const changing: ReadonlySet<DiskRequest["operation"]> = new Set([
@@ -54,7 +54,7 @@ const changing: ReadonlySet<DiskRequest["operation"]> = new Set([
   "removeDirectory",
 ]);
 
-/** Runs something later, as long as the life lasts that the port belongs to. */
+/** Runs a callback later, unless the port's owner has ended by then. */
 export type Schedule = (delayMs: number, run: () => void) => void;
 
 type Done = (outcome: Outcome<unknown>) => void;
@@ -75,30 +75,36 @@ type Injection = {
 };
 
 export class SimDisk {
-  /** May be changed while it runs: faults come and go. */
+  /** Faults change these while the disk is in use. */
   options: SimDiskOptions;
-  /** The disk holds no more than this; null: there is no limit. */
+  /** Capacity in bytes, or null for no limit. */
   quotaBytes: number | null = null;
-  /** Half of the operations meet it, and do not happen; null: nothing is short. */
+  /** If set, half of all operations fail with this error and have no effect. */
   shortage: "EMFILE" | "EAGAIN" | null = null;
   /**
-   * What lies below is on a disk of its own, whose syncs, or all of it, stand still. Its reads may go on
-   * all the same, and wait for nothing: what they ask for is in the system's cache.
+   * A directory on a separate disk that hangs, either on syncs only or on all operations. Reads can
+   * be exempted, as if served from the page cache.
    */
   standsStill: {
     readonly below: string;
     readonly syncsAlone: boolean;
     readonly readsGoOn?: boolean;
   } | null = null;
-  /** A directory on a disk of its own that has failed. */
+  /** A directory on a separate disk that has failed. */
   failsBelow: string | null = null;
-  /** A directory on a disk of its own that is mounted read-only. */
+  /** A directory on a separate disk that is mounted read-only. */
   readOnlyBelow: string | null = null;
-  /** A directory on a disk of its own that is full of records, or with `hasReserve: false` of everything. */
+  /**
+   * A directory on a separate disk that has no room for records. With `hasReserve: false`, it has
+   * no room at all.
+   */
   fullBelow: { readonly below: string; readonly hasReserve: boolean } | null = null;
-  /** Operations that have taken effect, or failed. */
+  /** Number of completed operations, including failed ones. */
   operations = 0;
-  /** Called before each takes effect, with how many did before: a test may cut the power here. */
+  /**
+   * Called before each operation takes effect, with the count so far. A test can cut the power
+   * here.
+   */
   beforeOperation: ((operations: number, request: DiskRequest) => void) | undefined;
 
   private readonly prng: Prng;
@@ -106,7 +112,7 @@ export class SimDisk {
   private boots = 1;
   private ports: Port[] = [];
   private queue: Queued[] = [];
-  /** Of the queue: those behind an earlier operation on the same path. */
+  /** Number of queued operations that wait for an earlier one on the same path. */
   private waiting = 0;
   private readonly injections: Injection[] = [];
 
@@ -115,7 +121,7 @@ export class SimDisk {
     this.options = options;
   }
 
-  /** The disk as one process sees it. It is dead after the next `kill` or `powerCut`. */
+  /** Returns a port for one process. It stops working after the next `kill` or `powerCut`. */
   port(schedule: Schedule): Disk {
     const port: Port = { isOpen: true, schedule };
     this.ports.push(port);
@@ -127,7 +133,7 @@ export class SimDisk {
     };
   }
 
-  /** The processes end; the machine goes on. Operations under way may or may not have happened. */
+  /** Kills the processes but not the machine. Operations in progress may or may not take effect. */
   kill(): void {
     for (const port of this.ports.splice(0)) port.isOpen = false;
     const blocked = new Set<string>();
@@ -139,14 +145,14 @@ export class SimDisk {
     }
   }
 
-  /** What was not synced is at the mercy of the seed. */
+  /** The seed decides which unsynced changes survive. */
   powerCut(): void {
     this.kill();
     this.boots += 1;
     this.image.powerCut(this.prng);
   }
 
-  /** The same files on another disk, all of them synced. The machine that it is in has not been restarted. */
+  /** Returns a fully synced copy of the disk, with the same boot count. */
   copy(prng: Prng): SimDisk {
     const disk = new SimDisk(prng, this.options);
     disk.image.copyFrom(this.image);
@@ -154,7 +160,7 @@ export class SimDisk {
     return disk;
   }
 
-  /** Puts a directory of a copy in the place of the one here. Null: the place is empty, as on a new disk. */
+  /** Replaces a directory with one from `copy`, or with an empty one if `copy` is null. */
   replaceDirectory(path: string, copy: SimDisk | null, prng: Prng, pathInCopy = path): void {
     const source = copy === null ? null : copy.copy(prng).image;
     this.image.replaceTop(path.slice(1), source, pathInCopy.slice(1));
@@ -164,36 +170,36 @@ export class SimDisk {
     return this.image.tree.directory(path).ok;
   }
 
-  /** Run of the machine that the disk is in, with the file itself: a copy has another id. */
+  /** Identifies both the machine's boot and the file, so a restored copy has a different id. */
   bootIdOf(path: string): string {
     const file = this.image.tree.file(path);
     return `boot-${this.boots} device:${file.ok ? file.value.restores : 0}`;
   }
 
-  /** The next operation that matches fails. A sync that fails loses what it was to sync. */
+  /** Fails the next matching operation. A failed sync loses the unsynced data. */
   failNext(matches: (request: DiskRequest) => boolean, fault: FaultCode): void {
     this.injections.push({ matches, fault });
   }
 
-  /** Injected faults that have not happened will not. */
+  /** Cancels injected faults that haven't fired yet. */
   forgetInjections(): void {
     this.injections.length = 0;
   }
 
-  /** One bit of the durable part of a file goes bad. False when there is no such part. */
+  /** Flips one durable bit of a file. Returns false if it has no durable bytes. */
   flipBit(path: string): boolean {
     const file = this.image.tree.file(path);
     return file.ok && file.value.flipBit(this.prng);
   }
 
-  /** Every file there is, sorted. */
+  /** Returns the paths of all files, sorted. */
   paths(): string[] {
     const paths: string[] = [];
     collectPaths(this.image.tree.root, "", paths);
     return paths.sort((a, b) => (a < b ? -1 : 1));
   }
 
-  /** The files of a directory as the running system sees them, sorted by name. */
+  /** Returns a directory's files as the running system sees them, sorted by name. */
   contentsOf(path: string): readonly (readonly [string, Uint8Array])[] {
     const directory = this.image.tree.directory(path);
     if (!directory.ok) return [];
@@ -203,7 +209,7 @@ export class SimDisk {
     return files.sort(([a], [b]) => (a < b ? -1 : 1));
   }
 
-  /** The files of a directory as no power cut can undo them. */
+  /** Returns the directory entries that would survive a power cut. */
   surelyIn(path: string): ReadonlyMap<string, MemoryNode<SimFile>> {
     return this.image.surelyIn(path);
   }
@@ -222,7 +228,7 @@ export class SimDisk {
     else this.startReady();
   }
 
-  /** Those that no earlier operation on the same path is before. Reads pass writes. */
+  /** Starts operations that have no earlier operation on the same path. Reads overtake writes. */
   private startReady(): void {
     if (this.waiting === 0) return;
     const busy = new Set<string>();
@@ -269,7 +275,7 @@ export class SimDisk {
     const { options, prng } = this;
     if (prng.chance(options.stallsPerMille / 1000)) return options.stallMs * prng.float();
     const isSync = operation === "datasync" || operation === "syncDirectory";
-    // Mostly short, at times several times the mean.
+    // Exponential distribution: usually short, sometimes several times the mean.
     return (isSync ? options.syncLatencyMs : options.latencyMs) * -Math.log(1 - prng.float());
   }
 
@@ -297,7 +303,7 @@ export class SimDisk {
     return writeWithin(this.image.tree, args, this.freeBytesFor("write", args.path));
   }
 
-  /** Null: there is no limit. */
+  /** Returns null if there's no limit. */
   private freeBytesFor(operation: "write" | "makeDirectory", path: string): number | null {
     const { quotaBytes, fullBelow } = this;
     if (fullBelow !== null && isBelow([path], fullBelow.below)) {
@@ -361,7 +367,7 @@ export class SimDisk {
     if (request.operation === "write") {
       const { path, position, chunks } = request.args;
       const wanted = chunks.reduce((sum, chunk) => sum + chunk.length, 0);
-      // Nobody knows how much of a write that failed has happened.
+      // Any prefix of a failed write may have reached the file.
       const limit = Math.max(0, position + this.prng.below(wanted + 1));
       const file = this.image.tree.file(path);
       const free = file.ok ? limit - file.value.sizeBytes : 0;

@@ -1,4 +1,5 @@
-// The simulated Jobs port: the same pure functions, answered after a random time and in any order.
+// The simulated Jobs port. It runs the real job functions, which complete after a random delay and
+// in any order.
 
 import type { Outcome } from "../../../protocol/src/base/outcome.ts";
 import type { Prng } from "../../../src/base/prng.ts";
@@ -18,7 +19,7 @@ export class SimJobs implements Jobs {
   }
 
   run(job: Job, done: (outcome: Outcome<Uint8Array>) => void): void {
-    // The input as it is now: what happens to it afterwards is nobody's business here.
+    // Copy the input, because the caller may change it before the job runs.
     const copied = { ...job, input: job.input.slice() };
     const delayMs = 0.05 + this.prng.float() * (this.prng.below(20) === 0 ? 100 : 2);
     this.life.after(delayMs, `job ${job.name}`, () => done(this.runJob(copied)));

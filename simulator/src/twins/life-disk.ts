@@ -1,5 +1,5 @@
-// A machine's disk as one life on it sees it: completions end with the life, what was submitted goes
-// on, and one can wait until nothing of a dead life is under way any more.
+// One worker's view of its machine's disk. When the worker ends, its submitted operations continue
+// but their completions are dropped.
 
 import { BufferPool } from "../../../protocol/src/base/buffer-pool.ts";
 import { LentBuffers } from "../../../src/base/lent-buffers.ts";
@@ -15,7 +15,7 @@ export class LifeDisk implements Disk {
   private readonly life: Life;
   private underWay = 0;
   private waiting: (() => void)[] = [];
-  /** Whoever still looks at what was given back finds that out before a later read would show it. */
+  /** Released buffers are poisoned, so that use after release shows up immediately. */
   readonly buffers = new LentBuffers(
     new BufferPool(READ_BYTES_KEPT_MAX, { poisonedBytes: Infinity }),
   );
@@ -40,7 +40,7 @@ export class LifeDisk implements Disk {
     return this.lend(outcome);
   }
 
-  /** What a read brought, in a buffer that may have served before. */
+  /** Copies a read result into a pooled buffer. */
   private lend(outcome: Outcome<unknown>): Outcome<unknown> {
     if (!outcome.ok || !(outcome.value instanceof Uint8Array)) return outcome;
     const bytes = this.buffers.take(outcome.value.length);
@@ -48,7 +48,7 @@ export class LifeDisk implements Disk {
     return success(bytes);
   }
 
-  /** Calls `done` when nothing is under way. */
+  /** Calls `done` when no operation is in progress. */
   quiesce(done: () => void): void {
     if (this.underWay === 0) done();
     else this.waiting.push(done);

@@ -1,6 +1,6 @@
-// The simulated Links port. Envelopes cross as copies after a random time, first in, first out per
-// pair of workers; what the sender gave away is poisoned at once, so that whoever still reads it is
-// found out by the first checksum.
+// The simulated Links port. Envelopes are copied and arrive after a random delay, in order for each
+// pair of workers. Transferred buffers are poisoned immediately, so a sender that still reads one
+// fails a checksum.
 
 import { POISON } from "../../../protocol/src/base/buffer-pool.ts";
 import type { Prng } from "../../../src/base/prng.ts";
@@ -9,13 +9,13 @@ import type { Life } from "../core/life.ts";
 
 type Received = Pick<Envelope, "head" | "blobs">;
 
-/** One end of a channel between two workers: a MessagePort in slow motion. */
+/** One end of a channel between two workers, like a MessagePort. */
 export class SimPort {
   private readonly life: Life;
   private readonly prng: Prng;
   private peer: SimPort | undefined;
   private listener: { message(received: Received): void; closed(): void } | undefined;
-  /** What has arrived and not been heard; `null` says that the other end has closed. */
+  /** Messages waiting for delivery. `null` means that the other end has closed. */
   private readonly inbox: (Received | null)[] = [];
   private open = true;
 
@@ -38,7 +38,7 @@ export class SimPort {
     for (let waiting = this.inbox.length; waiting > 0; waiting--) this.hearLater();
   }
 
-  /** Everything posted before is heard by the other end, then that this end has closed. */
+  /** The other end receives all earlier messages before it sees the close. */
   close(): void {
     if (!this.open) return;
     this.open = false;
@@ -51,7 +51,7 @@ export class SimPort {
     if (this.listener !== undefined) this.hearLater();
   }
 
-  /** Some time later the next item is heard, whichever it then is: the queue keeps the order. */
+  /** Schedules delivery of the oldest message, so random delays can't reorder them. */
   private hearLater(): void {
     const delayMs = crossingMs(this.prng);
     this.life.after(delayMs, "link", () => {
@@ -68,7 +68,7 @@ export class SimPort {
   }
 }
 
-/** Tens of microseconds as a rule, milliseconds when the receiving thread is busy. */
+/** Usually tens of microseconds, but milliseconds when the receiving thread is busy. */
 function crossingMs(prng: Prng): number {
   return prng.below(50) === 0 ? prng.float() * 20 : 0.005 + prng.float() * 0.1;
 }
@@ -145,7 +145,7 @@ export class SimLinks implements Links {
   }
 }
 
-/** Blobs of one buffer stay views of one buffer, as a port would have it. */
+/** Blobs that share a buffer still share one after copying, as with a real MessagePort. */
 function copyOf({ head, blobs }: Envelope): Received {
   const copies = new Map<ArrayBufferLike, ArrayBuffer>();
   const copied = blobs.map((blob) => {

@@ -1,4 +1,4 @@
-// The simulated Log port: every event is a line of the trace and part of its hash.
+// The simulated Log port. Each event becomes a line of the trace and feeds its hash.
 
 import type { Logger, LogLevel } from "../../../src/runtime/ports.ts";
 import type { Scheduler } from "../core/scheduler.ts";
@@ -6,7 +6,7 @@ import type { Scheduler } from "../core/scheduler.ts";
 export class SimLog implements Logger {
   private readonly scheduler: Scheduler;
   private readonly who: string;
-  /** Called for every event, so that a checker may act on an `error` or `fatal` one. */
+  /** Called for every event, so that a checker can react to `error` and `fatal`. */
   private readonly heard: Logger["write"] | undefined;
 
   constructor(scheduler: Scheduler, who: string, heard?: Logger["write"]) {

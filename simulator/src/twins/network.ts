@@ -1,6 +1,5 @@
-// The simulated network between machines: who can reach whom, how long it takes, and what is held up
-// while a wire is cut. TCP loses nothing, so a cut only delays; what breaks a connection is a reset,
-// a machine without power, or the death of a process.
+// The simulated network between machines: reachability and latency. TCP retransmits, so a cut link
+// only delays traffic. Connections break on a reset, a power cut or a process exit.
 
 import type { Prng } from "../../../src/base/prng.ts";
 import type { Freezer } from "../core/freezer.ts";
@@ -8,15 +7,15 @@ import type { WireOptions } from "./connection.ts";
 import type { Scheduler } from "../core/scheduler.ts";
 
 export type NetworkOptions = WireOptions & {
-  /** How many arrivals in a thousand take up to fifty times as long. */
+  /** Packets per thousand that take up to 50 times as long. */
   readonly stragglersPerMille: number;
 };
 
-/** An arrival takes half to one and a half of the latency, and a straggler up to fifty times as long. */
+/** A packet takes 0.5 to 1.5 times the latency, and a straggler up to 50 times that. */
 const STRAGGLER_TIMES_MAX = 50;
 const LATENCY_TIMES_MAX = 1.5;
 
-/** What one arrival may take between two machines whose wire is whole. */
+/** Returns the longest delay on a link that isn't cut. */
 export function delayMsMax({
   latencyMs,
   stragglersPerMille,
@@ -35,11 +34,11 @@ export class SimNetwork {
   readonly scheduler: Scheduler;
   readonly options: NetworkOptions;
   readonly prng: Prng;
-  /** Directed pairs `from>to` whose wire is cut, with what waits for it to be mended. */
+  /** Cut links, keyed by `from>to`, with the packets held on each. */
   private readonly cuts = new Map<string, (() => void)[]>();
 
   private readonly labels = new Map<string, Map<string, string>>();
-  /** Machines whose process stands still now and then: what arrives waits with it. */
+  /** Machines whose process can be paused. Packets wait until it resumes. */
   readonly freezers = new Map<string, Freezer>();
 
   constructor(scheduler: Scheduler, options: NetworkOptions) {
@@ -48,13 +47,13 @@ export class SimNetwork {
     this.prng = scheduler.stream("network");
   }
 
-  /** From now on nothing sent by one machine reaches the other, until `mend`. */
+  /** Holds all traffic in one direction until `mend` is called. */
   cut(from: string, to: string): void {
     const wire = `${from}>${to}`;
     if (!this.cuts.has(wire)) this.cuts.set(wire, []);
   }
 
-  /** What was held up arrives after all, a little later, in the order sent per connection. */
+  /** Delivers the held packets after a new delay, in order for each connection. */
   mend(from: string, to: string): void {
     const wire = `${from}>${to}`;
     const held = this.cuts.get(wire) ?? [];
@@ -77,7 +76,7 @@ export class SimNetwork {
     return this.cuts.has(`${from}>${to}`);
   }
 
-  /** Something travels from one machine to another and arrives, unless the wire is cut by then. */
+  /** Calls `arrive` after a random delay. If the link is cut by then, the packet is held. */
   travel(from: string, to: string, arrive: () => void): void {
     this.scheduler.after(this.delayMs(from === to), this.labelOf(from, to), () => {
       const held = this.cuts.size === 0 ? undefined : this.cuts.get(`${from}>${to}`);

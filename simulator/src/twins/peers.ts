@@ -1,5 +1,5 @@
-// The simulated Peers port: streams of whole messages over the simulated network. A stream that
-// breaks loses what was on its way, in either direction, and nobody can say how much of it.
+// The simulated Peers port: streams of whole messages over the simulated network. A broken stream
+// loses an unknown number of in-flight messages in each direction.
 
 import { inOne } from "../../../protocol/src/base/bytes.ts";
 import type { Outcome } from "../../../protocol/src/base/outcome.ts";
@@ -16,7 +16,7 @@ import type {
 import type { Life } from "../core/life.ts";
 import type { SimNetwork } from "./network.ts";
 
-/** As of the real ones, where the world does not say otherwise. */
+/** Same default as the real adapter. */
 const HIGH_WATER_BYTES = 4 * 1024 * 1024;
 const CONNECT_TIMEOUT_MS = 10_000;
 
@@ -28,10 +28,10 @@ type PeerListener = {
   readonly events: ListenEvents;
 };
 
-/** All that nodes know of each other's doors. One per world. */
+/** The listeners and streams of all nodes in a world. */
 export class SimPeerNetwork {
   readonly network: SimNetwork;
-  /** When a bulk stream asks for patience. */
+  /** Bytes in flight above which a bulk stream applies backpressure. */
   readonly bulkHighWaterBytes: number;
   readonly listeners = new Map<string, PeerListener>();
   readonly streams = new Set<SimPeerStream>();
@@ -55,14 +55,14 @@ export class SimPeerStream implements PeerStream {
   private readonly peers: SimPeerNetwork;
   private readonly messageBytesMax: number;
   private readonly highWaterBytes: number;
-  /** What travels, in order; `null` is the end in good order. */
+  /** Messages in flight, in order. `null` marks a clean close. */
   private travelling: (Uint8Array | null)[] = [];
   private travellingBytes = 0;
   private asksForPatience = false;
   private ending = false;
   private over = false;
   private outcome: Outcome<null> = success(null);
-  /** Arrivals that nobody could hear yet. */
+  /** Number of messages that arrived before `attach`. */
   private early = 0;
 
   constructor(
@@ -84,7 +84,7 @@ export class SimPeerStream implements PeerStream {
     return this.over;
   }
 
-  /** From now on the owner hears what arrives, beginning with what has arrived already. */
+  /** Starts delivering messages, including those that have already arrived. */
   attach(events: PeerStreamEvents): void {
     this.events = events;
     if (this.over) return this.tellClosed();
@@ -114,7 +114,7 @@ export class SimPeerStream implements PeerStream {
     this.push(null);
   }
 
-  /** A fault, or the consequence of one: both sides hear of it, sooner or later. */
+  /** Breaks the stream. The other end finds out after a network delay. */
   break(detail: string, fault: "ECONNRESET" | "tooLarge" = "ECONNRESET"): void {
     if (this.over) return;
     const { peer } = this;
@@ -126,8 +126,8 @@ export class SimPeerStream implements PeerStream {
   }
 
   /**
-   * A fault: this end knows at once and may open another stream; the other end still hears what was on
-   * its way, beside what comes on the new one, and of the break only later.
+   * Fault: this end closes immediately, so its owner may reconnect. The other end still receives
+   * the messages in flight, mixed with traffic on the new stream, and sees the break later.
    */
   tear(laterMs: number): void {
     if (this.over) return;
@@ -173,7 +173,7 @@ export class SimPeerStream implements PeerStream {
     }
     this.travellingBytes -= item.byteLength;
     if (item.byteLength > peer.messageBytesMax)
-      return peer.break("a message too large", "tooLarge");
+      return peer.break("message too large", "tooLarge");
     peer.life.scheduler.trace.noteBytes(item);
     peer.events?.message(item);
     if (!this.asksForPatience || this.travellingBytes > this.highWaterBytes / 4) return;
@@ -238,7 +238,7 @@ export class SimPeers implements Peers {
       const back = (run: () => void): void => network.travel(target, machine, run);
       if (!life.alive) return;
       if (listener === undefined || !listener.life.alive) {
-        return back(() => refuse("ECONNREFUSED", `nobody listens on ${to.port}`));
+        return back(() => refuse("ECONNREFUSED", `nothing is listening on port ${to.port}`));
       }
       const { clusterId } = listener.options.hello;
       if (clusterId !== options.hello.clusterId) {
@@ -252,8 +252,8 @@ export class SimPeers implements Peers {
       ours.peer = theirs;
       theirs.peer = ours;
       back(() => {
-        // Whoever has given up does not take the answer, and the other side hears that.
-        if (!waiting) return ours.break("the answer came too late");
+        // The dialer has timed out, so break the stream that the listener accepted.
+        if (!waiting) return ours.break("the response arrived too late");
         settle(() => {
           if (!ours.isOver) events.opened({ ...listener.options.hello, lane }, ours);
           ours.attach(events);

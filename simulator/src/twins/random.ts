@@ -1,4 +1,4 @@
-// The simulated Random port: numbers from the seed.
+// The simulated Random port, driven by the seed.
 
 import type { Prng } from "../../../src/base/prng.ts";
 import type { Random } from "../../../src/runtime/ports.ts";

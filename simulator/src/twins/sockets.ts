@@ -1,5 +1,5 @@
-// The simulated Sockets port: who listens on which machine, and who reaches whom. What becomes of a connection
-// is in connection.ts.
+// The simulated Sockets port: machines, listeners and connection setup. See connection.ts for
+// established connections.
 
 import type { Outcome } from "../../../protocol/src/base/outcome.ts";
 import { failure, success } from "../../../protocol/src/base/outcome.ts";
@@ -20,10 +20,9 @@ import type { Life } from "../core/life.ts";
 import type { SimNetwork } from "./network.ts";
 import { meetAsNodes, shakeHands } from "./tls.ts";
 
-/** A connection attempt that meets silence. */
 const CONNECT_TIMEOUT_MS = 10_000;
 const FIRST_FREE_PORT = 40_000;
-/** As of the real ones, where the world does not say otherwise. */
+/** Same default as the real adapter. */
 const HIGH_WATER_BYTES = 4 * 1024 * 1024;
 
 type OpenListener = {
@@ -37,12 +36,12 @@ export class SimMachine {
   readonly name: string;
   readonly network: SimNetwork;
   powered = true;
-  /** Some systems have one listener for an address. */
+  /** False on systems that allow only one listener per address. */
   readonly canSharePorts: boolean;
   readonly heldPorts = new HeldPorts();
   private readonly ports = new Map<number, Set<OpenListener>>();
   private readonly ends = new Set<SimConnection>();
-  /** Ends that a power cut took, while the others do not know. */
+  /** Connections lost in a power cut, whose peers may still consider them open. */
   private readonly vanished: SimConnection[] = [];
   private nextPort = FIRST_FREE_PORT;
 
@@ -86,7 +85,7 @@ export class SimMachine {
     this.ends.delete(end);
   }
 
-  /** A fault: every packet from here stops at once; the others find out when they find out. */
+  /** Fault: stops all traffic from this machine without notifying its peers. */
   powerOff(): void {
     this.powered = false;
     for (const end of this.ends) end.vanish();
@@ -96,7 +95,7 @@ export class SimMachine {
     this.powered = true;
   }
 
-  /** Whoever still believes in a connection from before a power cut is told now. */
+  /** Resets all connections that a power cut left half-open. */
   endHalfOpen(): void {
     for (const end of this.vanished.splice(0)) end.denyEverything();
   }
@@ -107,14 +106,17 @@ export class SimMachine {
 }
 
 export class SimSockets implements NodeSockets {
-  /** When a stream of the bulk lane asks for patience. */
+  /** Buffered bytes above which a bulk stream applies backpressure. */
   readonly bulkHighWaterBytes: number;
   private readonly network: SimNetwork;
   private readonly machine: SimMachine;
   private readonly life: Life;
   private readonly machines: ReadonlyMap<string, SimMachine>;
 
-  /** The port of one process or worker on a machine. `machines`: all there are, by name. */
+  /**
+   * Creates the port for one process or worker. `machines` holds all of the world's machines by
+   * name.
+   */
   constructor(
     life: Life,
     machine: SimMachine,
@@ -142,7 +144,7 @@ export class SimSockets implements NodeSockets {
     };
     life.onEnd(close);
     life.after(0.05, "listening", () => {
-      if (!isKnown) events.failed(failure("EINVAL", "ports are not shared here"));
+      if (!isKnown) events.failed(failure("EINVAL", "this machine can't share ports"));
       else if (!opened) events.failed(failure("EADDRINUSE", `port ${port} is in use`));
       else if (open) events.listening({ host: options.host, port });
     });
@@ -205,11 +207,11 @@ export class SimSockets implements NodeSockets {
         ends.ours.certifiedNode = shaken.nodes?.listens;
       }
       network.travel(target.name, machine.name, () => {
-        // Who has given up knows nothing of it.
+        // The dialer has timed out and no longer wants the connection.
         if (!waiting) return ends?.ours.destroy();
         settle(() => {
           if (ends === undefined) {
-            return events.closed(failure("ECONNREFUSED", `nobody listens on ${to.port}`));
+            return events.closed(failure("ECONNREFUSED", `nothing is listening on port ${to.port}`));
           }
           if (ends.ours.isOpen) events.opened(ends.ours);
           ends.ours.tell(events);
@@ -235,19 +237,19 @@ export class SimSockets implements NodeSockets {
     const theirs = new SimConnection(theirLife, target, machine, { local: to, remote: from });
     ours.peer = theirs;
     theirs.peer = ours;
-    // Until either side listens, what the other one sends waits.
+    // Hold each direction until its receiver has attached.
     ours.out.pause();
     theirs.out.pause();
     return { ours, theirs };
   }
 }
 
-// Ports of one simulated machine that a process keeps for itself, whether it listens there or not.
+// Ports that a process has reserved on a machine, whether or not it listens on them.
 
 class HeldPorts {
   private readonly held = new Map<number, Life>();
 
-  /** False when another process has it. What a process held ends with it. */
+  /** Returns false if another process holds the port. A reservation ends with its process. */
   take(port: number, life: Life): boolean {
     if (this.held.get(port)?.alive === true) return false;
     this.held.set(port, life);

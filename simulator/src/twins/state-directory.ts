@@ -1,6 +1,6 @@
-// The simulated state directory of a streams application. It outlives the processes that use it. A power cut leaves each
-// task with the state after one of its last commits, or with none if it was being restored; a full disk refuses commits until
-// there is room again.
+// The simulated state directory of a streams application, which outlives its processes. A power cut
+// rolls each task back to one of its recent commits, or deletes it if it was being restored. A full
+// disk rejects commits.
 
 import type { Prng } from "../../../src/base/prng.ts";
 import type { Outcome } from "../../../protocol/src/base/outcome.ts";
@@ -14,16 +14,16 @@ import type {
 } from "../../../clients/streams/src/state/backend.ts";
 import { MemoryBackend } from "../../../clients/streams/src/state/backend.ts";
 
-/** Commits that a power cut may take. */
+/** Maximum number of commits that a power cut can lose. */
 const OWED_MAX = 8;
 
 class SimTask {
-  /** What no power cut takes. */
+  /** State that survives a power cut. */
   synced = new MemoryBackend();
   current = new MemoryBackend();
   owed: StateBatch[] = [];
   readonly stores = new Set<string>();
-  /** Nothing is synced. */
+  /** Nothing is synced during a restore. */
   isRestoring = false;
 
   commit({ stores, header }: StateBatch): void {
@@ -52,7 +52,7 @@ class SimTask {
   }
 }
 
-/** Whoever committed it may go on with what it has. */
+/** Copies the changes, because the caller may reuse them after the commit. */
 function copyOf({ store, deletedBelow, written }: StoreChanges): StoreChanges {
   return { store, deletedBelow, written: [...written] };
 }
@@ -79,7 +79,7 @@ export class SimStateDirectory implements StateDirectory {
     this.#tasks.delete(taskId);
   }
 
-  /** Its process ends, however it does. */
+  /** Called when the process ends, cleanly or not. */
   close(): void {
     for (const open of this.#open.values()) open.end();
     this.#open.clear();

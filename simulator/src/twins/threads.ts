@@ -1,6 +1,6 @@
-// The simulated Threads port: workers on the scheduler's heap. Control messages take time both ways; a
-// worker that dies ends with everything it had under way, and only when its device operations are over
-// does the supervisor hear of it, as with a real thread.
+// The simulated Threads port. Control messages take time in both directions. When a worker dies,
+// its pending events are dropped. As with a real thread, the supervisor is notified only after its
+// disk operations finish.
 
 import { assert } from "../../../protocol/src/base/assert.ts";
 import type { Outcome } from "../../../protocol/src/base/outcome.ts";
@@ -19,13 +19,13 @@ import { SimLinks, SimPort } from "./links.ts";
 export type SimThreadsOptions = {
   readonly workerCount: number;
   readonly hasAside?: boolean;
-  /** Makes the ports of one incarnation of a worker and builds the worker on them. */
+  /** Creates the ports for one incarnation of a worker, and the worker itself. */
   createWorker(
     given: { workerIndex: number; life: Life; links: SimLinks },
     settings: unknown,
     events: WorkerEvents,
   ): RunningWorker;
-  /** Calls `done` when nothing of the dead worker is under way any more; left out: at once. */
+  /** Calls `done` when the dead worker has no operations in progress. Default: immediately. */
   quiesce?(workerIndex: number, life: Life, done: () => void): void;
 };
 
@@ -38,7 +38,7 @@ export class SimThreads implements Threads {
   private readonly workers = new Map<number, SimWorker>();
   private incarnations = 0;
 
-  /** `process`: the life of the main thread. When it ends every worker ends with it, silently. */
+  /** `process` is the main thread's life. When it ends, all workers end without notification. */
   constructor(process: Life, prng: Prng, options: SimThreadsOptions) {
     this.process = process;
     this.prng = prng;
@@ -49,7 +49,7 @@ export class SimThreads implements Threads {
   }
 
   start(workerIndex: number, settings: unknown, events: StartEvents): WorkerThread {
-    assert(!this.workers.has(workerIndex), `worker ${workerIndex} is running already`);
+    assert(!this.workers.has(workerIndex), `worker ${workerIndex} is already running`);
     const { scheduler } = this.process;
     this.incarnations += 1;
     const name = `${this.process.name}/h${workerIndex}.${this.incarnations}`;
@@ -78,7 +78,7 @@ export class SimThreads implements Threads {
     this.process.after(1, "threads closed", done);
   }
 
-  /** A fault: the worker dies as if an exception had left one of its actors, or its thread crashed. */
+  /** Fault: kills a worker, as if an actor had thrown or its thread had crashed. */
   kill(workerIndex: number, kind: "escaped" | "crashed"): void {
     this.workers.get(workerIndex)?.die({ kind, detail: "killed by the simulator" });
   }
@@ -160,7 +160,7 @@ class SimWorker implements WorkerThread {
     );
   };
 
-  /** Ends here and now; the main thread hears of it a little later. */
+  /** Ends the worker immediately. The main thread is notified shortly after. */
   die(end: WorkerEnd): void {
     if (this.over) return;
     this.vanish();
@@ -173,7 +173,7 @@ class SimWorker implements WorkerThread {
     this.unanswered.clear();
   }
 
-  /** Ends without anyone hearing of it: the whole process is gone. */
+  /** Ends the worker without notification, because the whole process is gone. */
   vanish(): void {
     this.over = true;
     this.life.end();
@@ -197,7 +197,7 @@ class SimWorker implements WorkerThread {
     });
   }
 
-  /** In the order given, and not before the worker has started. */
+  /** Delivers control messages in order, once the worker has started. */
   private toWorker(run: () => void): void {
     this.controls.push(run);
     const later = (): void => {

@@ -1,5 +1,5 @@
-// What stands for TLS in the simulator. Nothing is encrypted; who is let in, and by which name, is as with the real
-// one. A certificate is a text here, `authority/name`, and an authority is what comes before the slash.
+// Simulated TLS. Nothing is encrypted, but authentication works as in real TLS. A certificate is
+// the string `authority/name`.
 
 import type {
   StoreSource,
@@ -8,10 +8,10 @@ import type {
 } from "../../../protocol/src/base/tls-settings.ts";
 
 export type Handshake = {
-  /** Why the connection ends before it has begun; null: it goes on. */
+  /** Reason for rejecting the connection, or null if the handshake succeeds. */
   readonly refused: string | null;
   readonly certifiedName: string | null;
-  /** Where nodes meet: who each side is to the other. */
+  /** The node id of each side, for connections between nodes. */
   readonly nodes?: { readonly dials: number; readonly listens: number };
 };
 
@@ -21,37 +21,37 @@ export function shakeHands(
 ): Handshake {
   const refused = (why: string): Handshake => ({ refused: why, certifiedName: null });
   if (listens === undefined && dials === undefined) return { refused: null, certifiedName: null };
-  if (listens === undefined || dials === undefined) return refused("one side does not speak TLS");
+  if (listens === undefined || dials === undefined) return refused("only one side uses TLS");
   if (nameBy(dials.authorities, listens.certificates) === null) {
-    return refused("the client does not believe the node's certificate");
+    return refused("the client doesn't trust the node's certificate");
   }
   const { clientAuth, authorities } = listens;
   if (clientAuth === "none" || dials.own === undefined) {
     return clientAuth === "required"
-      ? refused("the client shows no certificate")
+      ? refused("the client sent no certificate")
       : { refused: null, certifiedName: null };
   }
   const certifiedName = nameBy(authorities, dials.own.certificates);
   return certifiedName === null
-    ? refused("its certificate is not believed")
+    ? refused("the client's certificate isn't trusted")
     : { refused: null, certifiedName };
 }
 
-/** Of two nodes, whose certificates are `authority/3` for node 3. */
+/** Handshake between two nodes. Node 3's certificate is `authority/3`. */
 export function meetAsNodes(
   listens: TlsSettings | undefined,
   { authorities, own }: TlsDialOptions,
 ): Handshake {
   const refused = (why: string): Handshake => ({ refused: why, certifiedName: null });
-  if (listens === undefined || own === undefined) return refused("one side is no node with TLS");
+  if (listens === undefined || own === undefined) return refused("one side has no node certificate");
   const dials = nameBy(listens.authorities, own.certificates);
   const answers = nameBy(authorities, listens.certificates);
-  if (dials === null || answers === null) return refused("a certificate is not believed");
+  if (dials === null || answers === null) return refused("a node's certificate isn't trusted");
   const nodes = { dials: Number(dials), listens: Number(answers) };
   return { refused: null, certifiedName: null, nodes };
 }
 
-/** Null: the authority has not signed it. */
+/** Returns null if the authority didn't sign the certificate. */
 function nameBy(authority: StoreSource | null, certificate: StoreSource): string | null {
   const [signer, name = ""] = textOf(certificate).split("/");
   return authority !== null && textOf(authority) === signer ? name : null;

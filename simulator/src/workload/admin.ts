@@ -1,5 +1,5 @@
-// A client that administers: it creates and deletes topics, deletes records, asks for offsets, changes
-// configs, and checks that it can read what it has written.
+// An admin client that creates and deletes topics, deletes records, lists offsets and changes
+// configs. It checks that it can read its own writes.
 
 import { Admin } from "../../../clients/node/src/admin.ts";
 import { ErrorCode } from "../../../protocol/src/kafka/error-codes.ts";
@@ -18,7 +18,7 @@ export class Administering {
   private passing: string[] = [];
   private named = 0;
   private readonly unsettled = new Set<string>();
-  /** How many changes were begun per topic. */
+  /** Number of config changes started for each topic. */
   private readonly turns = new Map<string, number>();
 
   constructor(client: SimClient, meanPauseMs: number) {
@@ -64,12 +64,12 @@ export class Administering {
       if (!outcome.ok) return;
       const [result] = outcome.value.topics;
       if (result?.errorCode !== ErrorCode.NONE) return;
-      // Whoever hears that a topic is there finds it, on every worker.
+      // Once a creation is acknowledged, every worker must know the topic.
       client.cluster.refresh([name], (refreshed) => {
-        // It is not deleted before: the question may have waited for another.
+        // Allow deletion only now, because this refresh may have waited behind another.
         this.passing.push(name);
         const found = client.cluster.topic(name)?.partitions.size;
-        verdict.hold(!refreshed.ok || found === partitions, "a created topic is there", () => {
+        verdict.hold(!refreshed.ok || found === partitions, "a created topic exists", () => {
           return `${name}: ${found ?? "no"} partitions of ${partitions}`;
         });
       });
@@ -95,7 +95,7 @@ export class Administering {
     const known = [...partition.idAt.keys()];
     if (known.length === 0) return;
     const offset = this.client.prng.pick(known);
-    // Seldom far: a log that is mostly deleted shows little.
+    // Delete only a few records, because a mostly empty log reveals few bugs.
     if (offset > partition.deletableUpTo + 50) return;
     partition.deletableUpTo = Math.max(partition.deletableUpTo, offset);
     this.admin.deleteRecords(partition.topic, partition.index, offset, (outcome) => {
@@ -104,7 +104,7 @@ export class Administering {
       partition.deletedUpTo = Math.max(partition.deletedUpTo, Math.min(lowWatermark, offset));
       this.client.stage.verdict.hold(
         lowWatermark >= offset || partition.lossGeneration > 0,
-        "an answered deletion has happened",
+        "an acknowledged deletion has taken effect",
         () => `${partition.name}: low watermark ${lowWatermark}, asked for ${offset}`,
       );
     });
@@ -119,7 +119,7 @@ export class Administering {
       const { offset } = outcome.value;
       this.client.stage.verdict.hold(
         offset > acked || partition.lossGeneration !== lossGeneration,
-        "the latest offset is past all that was acknowledged or read",
+        "the latest offset is past every acknowledged or read record",
         () => `${partition.name}: latest ${offset}, known ${acked}`,
       );
     });
@@ -144,7 +144,7 @@ export class Administering {
     });
   }
 
-  /** Read your writes: a config that was answered is told by the very next question. */
+  /** An acknowledged config change must be visible to the very next request. */
   private changeConfig(): void {
     const { client } = this;
     const { verdict, topics } = client.stage;
@@ -160,9 +160,10 @@ export class Administering {
         const told = described.ok ? described.value.results[0] : undefined;
         if (told?.errorCode !== ErrorCode.NONE) return;
         const now = told.configs.find((config) => config.name === key)?.value;
-        // One whose answer was lost may come into force at any time later, as may one sent since.
+        // A change whose response was lost can take effect at any later time. So can one sent
+        // since.
         const late = this.unsettled.has(`${name} ${now}`) || this.turns.get(name) !== turn;
-        verdict.hold(now === value || late, "an answered config is in force", () => {
+        verdict.hold(now === value || late, "an acknowledged config change is in effect", () => {
           return `${name}: ${key} is ${now}, was set to ${value}`;
         });
       });

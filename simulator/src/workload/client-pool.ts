@@ -1,4 +1,5 @@
-// All clients of a world: who works at what, who replaces whom, and when they may rest.
+// Starts all clients of a single-node world, replaces those that a fault kills, and winds them
+// down.
 
 import type { Prng } from "../../../src/base/prng.ts";
 import type { WorldConfig } from "../worlds/single/config.ts";
@@ -77,7 +78,7 @@ export class Workforce {
     return works.filter((work) => work instanceof GroupMember);
   }
 
-  /** A producer that stops at nothing, for the time after the storm. */
+  /** Creates a persistent producer for probing the node after the faults have stopped. */
   static probing(client: SimClient): Producing {
     return new Producing(client, {
       acks: -1,
@@ -93,7 +94,7 @@ export class Workforce {
     });
   }
 
-  /** A fault: a client is gone from one moment to the next; another takes its place. */
+  /** Fault: kills a random client and starts a replacement. */
   replaceOne(prng: Prng): void {
     const employed = prng.pick(this.employed);
     employed.client.end();
@@ -101,12 +102,12 @@ export class Workforce {
     employed.work = employed.job(employed.client);
   }
 
-  /** Nobody begins anything new. */
+  /** Stops all clients from starting new work. */
   quiet(): void {
     for (const { work } of this.employed) work.quiet = true;
   }
 
-  /** Records whose outcome is open. */
+  /** Returns the number of records whose outcome is still pending. */
   underWay(): number {
     return this.employed.reduce((sum, { work }) => sum + work.underWay, 0);
   }
@@ -125,7 +126,7 @@ function resting(): { quiet: boolean; underWay: number } {
   return { quiet: false, underWay: 0 };
 }
 
-/** The beginning as a rule; now and then somewhere in the middle of what is known. */
+/** Picks a start offset: usually the earliest, sometimes a random known one. */
 function anOffset(client: SimClient, topic: string, index: number): number | "earliest" {
   const { history } = client.stage;
   const known = [...history.partition(topic, index).idAt.keys()];

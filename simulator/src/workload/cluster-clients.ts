@@ -1,6 +1,6 @@
-// The clients of a world of several nodes. Each does what the plan says, one thing after the other, at a
-// node of its own: creates and deletes topics, or writes records. What they asked for and what they were
-// told is kept for the checkers.
+// The clients of a cluster world. Each bootstraps from its own node and runs its part of the plan
+// in order: creating topics, deleting them, or producing. Requests and results are recorded for the
+// checkers.
 
 import type { Prng } from "../../../src/base/prng.ts";
 import { Admin } from "../../../clients/node/src/admin.ts";
@@ -20,7 +20,7 @@ import type { Scheduler } from "../core/scheduler.ts";
 import { SimMachine, SimSockets } from "../twins/sockets.ts";
 
 export const CLIENT_PORT = 9092;
-/** One partition for each node; nobody deletes it. */
+/** Has one partition per node, and is never deleted. */
 export const RECORDS_TOPIC = "records";
 const REQUEST_TIMEOUT_MS = 5_000;
 
@@ -42,10 +42,10 @@ export type AckedRecord = {
 type Change = Pick<ClusterOperation, "topic"> & { readonly kind: "create" | "delete" };
 
 export class ClusterClients {
-  /** By topic. */
+  /** Creations and deletions by topic name. */
   readonly changes = new Map<string, TopicOperation[]>();
   readonly acked: AckedRecord[] = [];
-  /** Hears of each at once. */
+  /** Called as soon as a record is acknowledged. */
   onAcked: (record: AckedRecord) => void = () => {};
   private readonly scheduler: Scheduler;
   private readonly network: SimNetwork;
@@ -70,7 +70,7 @@ export class ClusterClients {
     this.wall = wall;
   }
 
-  /** One that begins at the node of this number. */
+  /** Creates a client that bootstraps from the given node. */
   newClient(nodeId: number, freezer = new Freezer()): ClusterClient {
     this.made += 1;
     const name = `client${this.made}`;
@@ -105,7 +105,7 @@ export class ClusterClients {
     }
   }
 
-  /** What is not answered by now never will be. */
+  /** Stops the clients. Pending operations keep an unknown outcome. */
   end(): void {
     for (const life of this.working) life.end();
   }

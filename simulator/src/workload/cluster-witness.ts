@@ -1,6 +1,6 @@
-// One client that asks again and again where the partitions of the records topic end, and commits a number that
-// grows as an offset of its group. What it was told must stay true: a high watermark never goes back, whoever
-// leads, and a commit that was answered is there in the end.
+// A client that keeps listing the end offsets of the records topic, and commits an increasing
+// number as its group's offset. It checks that a high watermark never decreases, even across
+// leaders, and that acknowledged commits survive.
 
 import { CoordinatorLink } from "../../../clients/node/src/group/coordinator-link.ts";
 import { GroupOffsets } from "../../../clients/node/src/group/group-offsets.ts";
@@ -24,12 +24,12 @@ type Mark = { readonly end: number; readonly leaderEpoch: number; readonly atMs:
 export type Witnessed = {
   readonly verdict: Verdict;
   readonly nowMs: () => number;
-  /** Acknowledged records of this partition may have been lost since then. */
+  /** True if the partition may have lost acknowledged records since that time. */
   readonly mayGoBack: (partition: number, sinceMs: number) => boolean;
 };
 
 export class ClusterWitness {
-  /** How often it was told of an end, and that a commit is done. */
+  /** Number of end offsets received, and the last acknowledged commit. */
   told = 0;
   committed = 0;
   readonly #client: ClusterClient;
@@ -56,7 +56,7 @@ export class ClusterWitness {
     this.#client.life.end();
   }
 
-  // ------------------------------------------------------------ where partitions end
+  // End offsets
 
   #look(): void {
     const { life, cluster } = this.#client;
@@ -65,7 +65,7 @@ export class ClusterWitness {
     const { leaderId = -1, leaderEpoch = -1 } = partitions?.get(partitionIndex) ?? {};
     const again = (): void => void life.after(PAUSE_MS, "witness", () => this.#look());
     const known = this.#marks.get(partitionIndex);
-    // A node that lags behind has told of a leader of before.
+    // A lagging node may have reported an old leader.
     const isOld = leaderEpoch < (known?.leaderEpoch ?? 0);
     if (leaderId < 0 || isOld) return cluster.refresh([RECORDS_TOPIC], again);
     const asked = { partitionIndex, currentLeaderEpoch: leaderEpoch, timestamp: LATEST };
@@ -88,13 +88,13 @@ export class ClusterWitness {
     this.told += 1;
     this.#marks.set(partition, mark);
     if (known === undefined || mayGoBack(partition, known.atMs)) return;
-    verdict.hold(known.end <= mark.end, "the high watermark that was told never goes back", () => {
+    verdict.hold(known.end <= mark.end, "a reported high watermark never decreases", () => {
       const of = ({ end, leaderEpoch }: Mark): string => `${end} in epoch ${leaderEpoch}`;
       return `partition ${partition}: from ${of(known)} to ${of(mark)}`;
     });
   }
 
-  // ------------------------------------------------------------ commits
+  // Commits
 
   #commit(): void {
     const { life, cluster } = this.#client;
@@ -106,7 +106,7 @@ export class ClusterWitness {
     });
   }
 
-  /** Asks by another client, until there is an answer. */
+  /** Fetches the committed offset through another client, retrying until it succeeds. */
   checkCommits({ cluster, life }: ClusterClient, done: () => void): void {
     const offsets = new GroupOffsets(cluster, new CoordinatorLink(cluster, GROUP), GROUP);
     const at = { topic: RECORDS_TOPIC, partition: 0 };
@@ -116,8 +116,8 @@ export class ClusterWitness {
         const found = [...outcome.value.values()][0]?.offset ?? 0;
         this.#about.verdict.hold(
           this.committed <= found && found <= this.#asked,
-          "a group keeps what it has committed",
-          () => `${found} is told, ${this.committed} was acknowledged, ${this.#asked} asked for`,
+          "a group keeps its committed offsets",
+          () => `got ${found}; ${this.committed} was acknowledged and ${this.#asked} was sent`,
         );
         done();
       });

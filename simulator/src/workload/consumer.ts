@@ -1,4 +1,4 @@
-// A client that reads all partitions, each from an offset of its own, and has every byte checked.
+// A client that reads all partitions, each from its own start offset, and checks every byte.
 
 import { Admin } from "../../../clients/node/src/admin.ts";
 import { Fetcher } from "../../../clients/node/src/fetcher.ts";
@@ -19,7 +19,7 @@ export class Consuming {
   private readonly fetcher: Fetcher;
   private readonly heard: ((fetched: Fetched, records: LoggedRecord[]) => void) | undefined;
 
-  /** `heard`: what came of each fetch, after it has been checked. */
+  /** `onFetched` receives the result of each fetch after it's checked. */
   constructor(
     client: SimClient,
     options: FetcherOptions,
@@ -79,7 +79,8 @@ export class Consuming {
     this.marks.heard(partition, marks, this.client.stage.deaths());
     const records = checkFetchedBytes(verdict, history, partition, fetched);
     this.heard?.(fetched, records);
-    // Behind the last batch, not the last record: compaction may have left no more than its header.
+    // Continue after the last batch, not the last record, because compaction may leave an empty
+    // batch.
     return offsetBehind(fetched.records) ?? fetchOffset;
   }
 }

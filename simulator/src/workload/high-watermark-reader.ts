@@ -1,6 +1,6 @@
-// Reads the records topic at every node, whoever leads, and holds what is told against what all nodes know together:
-// a high watermark never goes back while the same leader leads, and never lies beyond what is committed; and a node
-// that stood still serves nothing that others led before it went on.
+// Fetches the records topic from every node, leader or not. It checks that a high watermark never
+// decreases under one leader and never exceeds the replicated records, and that a node doesn't
+// serve partitions that moved while it was paused.
 
 import { ErrorCode } from "../../../protocol/src/kafka/error-codes.ts";
 import { FetchRequest, FetchResponse } from "../../../protocol/src/kafka/messages/01-fetch.ts";
@@ -24,7 +24,7 @@ export type ReadNodes = {
 export class HighWatermarkReader {
   readonly #client: ClusterClient;
   readonly #about: ReadNodes;
-  /** By partition and leader epoch. */
+  /** Last high watermark by partition and leader epoch. */
   readonly #told = new Map<string, number>();
 
   constructor(client: ClusterClient, about: ReadNodes) {
@@ -55,7 +55,7 @@ export class HighWatermarkReader {
     const known = watch.leaderOf(partition);
     const topicId = cluster.topic(RECORDS_TOPIC)?.topicId;
     if (known === undefined || topicId === undefined) return next();
-    // Of whom does not lead an answer is only wrong.
+    // Send no epoch to a non-leader, which must reject the fetch regardless.
     const currentLeaderEpoch = known.leader === nodeId ? known.leaderEpoch : -1;
     const position = { partition, currentLeaderEpoch, fetchOffset: 0, partitionMaxBytes: 1 };
     const topics = [{ topic: RECORDS_TOPIC, topicId, partitions: [position] }];
@@ -78,12 +78,12 @@ export class HighWatermarkReader {
     const { leader, sinceMs } = watch.leaderOf(partition)!;
     if (stoodStill === undefined) return;
     const { fromMs, toMs } = stoodStill;
-    // A shorter one it does not notice: nobody can take its place meanwhile. Who has before is another matter.
+    // A node doesn't detect shorter pauses, because it can't be replaced that quickly.
     if (toMs - fromMs < REPLACED_WITHIN_MS) return;
-    // What was asked before it stood still may have been answered then.
+    // A request sent before the pause may also have been served before it.
     const isOver = askedMs > fromMs && leader !== nodeId && sinceMs < toMs;
-    verdict.hold(!isOver, "a leader that stood still serves nothing that others lead", () => {
-      return `node ${nodeId} served ${partition}, which ${leader} leads since ${sinceMs} ms`;
+    verdict.hold(!isOver, "a paused leader serves no partition that has moved", () => {
+      return `node ${nodeId} served ${partition}, which ${leader} has led since ${sinceMs} ms`;
     });
   }
 
@@ -92,7 +92,7 @@ export class HighWatermarkReader {
     const key = `${partition} in epoch ${leaderEpoch}`;
     const before = this.#told.get(key) ?? 0;
     this.#told.set(key, highWatermark);
-    const what = "a high watermark never goes back under one leader";
+    const what = "a high watermark never decreases under one leader";
     verdict.hold(before <= highWatermark, what, () => `${key}: ${before}, then ${highWatermark}`);
     if (highWatermark > 0) watch.visible(partition, highWatermark - 1);
   }

@@ -1,38 +1,41 @@
-// What the clients of a world did and were told: every record they sent, what came of it, and what
-// any of them has seen at any offset. The checkers read it; nobody else does.
+// Generates the records that clients send in a single-node world. For the checkers, it tracks each
+// record's outcome and the record seen at each offset.
 
 import type { DeliveryReport, OutgoingRecord } from "../../../clients/node/src/producer-batch.ts";
 import type { RecordView } from "../../../protocol/src/kafka/record-batch.ts";
 import { Prng } from "../../../src/base/prng.ts";
 
-/** One record on its way into the log. */
+/** A record that a producer has sent. */
 export type Send = {
   readonly id: number;
   readonly topic: string;
   readonly index: number;
   readonly producer: string;
-  /** The how-manieth record of its producer for this partition. */
+  /** Position among this producer's records for this partition. */
   readonly number: number;
   readonly idempotent: boolean;
   readonly acks: number;
   readonly record: OutgoingRecord;
   outcome: "pending" | DeliveryReport["kind"];
-  /** Why it was not taken. */
+  /** Error code, if the record wasn't acknowledged. */
   code: string;
   offset: number;
   settledAtMs: number;
 };
 
 export type TopicPromise = {
-  /** What was acknowledged survives a power cut. */
+  /** Acknowledged records survive a power cut. */
   readonly survivesPowerCut: boolean;
-  /** What was acknowledged this long ago survives one too; infinite without such a promise. */
+  /**
+   * Age after which an acknowledged record survives a power cut. Infinity if there's no such
+   * guarantee.
+   */
   readonly survivesAfterMs: number;
-  /** Records carry the time at which they were appended, not the producer's. */
+  /** Records carry the log append time instead of the producer's timestamp. */
   readonly appendTime: boolean;
-  /** Old records may go by themselves. */
+  /** Retention may delete old records. */
   readonly mayExpire: boolean;
-  /** It is compacted, and tombstones stay for so long; undefined: it is not. */
+  /** Minimum lifetime of tombstones. Undefined if the topic isn't compacted. */
   readonly tombstonesStayMs?: number | undefined;
 };
 
@@ -41,17 +44,20 @@ export class PartitionHistory {
   readonly index: number;
   readonly promise: TopicPromise;
   readonly sends: Send[] = [];
-  /** Which record was seen, or acknowledged, at which offset; and the other way round. */
+  /** Id of the record seen or acknowledged at each offset, and the reverse mapping. */
   readonly idAt = new Map<number, number>();
   readonly offsetOf = new Map<number, number>();
-  /** Grows whenever an unsynced suffix may have been lost: what was seen before counts no more. */
+  /**
+   * Increases whenever an unsynced suffix may have been lost, which invalidates earlier
+   * observations.
+   */
   lossGeneration = 0;
   readonly lossesAtMs: number[] = [];
-  /** The highest offset below which somebody asked for records to be deleted. */
+  /** Highest offset in any DeleteRecords request. */
   deletableUpTo = 0;
-  /** The highest low watermark that a deletion was answered with. */
+  /** Highest low watermark in any DeleteRecords response. */
   deletedUpTo = 0;
-  /** Somebody has moved the clock by which tombstones go. */
+  /** True if a fault has moved the wall clock, which tombstone expiry depends on. */
   clockMoved = false;
   private readonly numbers = new Map<string, number>();
 
@@ -75,7 +81,7 @@ export class PartitionHistory {
     return number;
   }
 
-  /** A power cut, or a disk that lost what it had not synced. */
+  /** Called after a power cut or a failed sync. */
   maybeLost(atMs: number): void {
     if (this.promise.survivesPowerCut) return;
     this.lossGeneration += 1;
@@ -108,7 +114,7 @@ export class History {
     let partition = this.partitions.get(key);
     if (partition === undefined) {
       const promise = this.promises.get(topic);
-      if (promise === undefined) throw new Error(`the world made no topic ${topic}`);
+      if (promise === undefined) throw new Error(`this world has no topic ${topic}`);
       partition = new PartitionHistory(topic, index, promise);
       this.partitions.set(key, partition);
     }
@@ -119,7 +125,7 @@ export class History {
     return [...this.partitions.values()];
   }
 
-  /** A topic was deleted: nothing is promised of it any more. */
+  /** Drops all guarantees for a deleted topic. */
   forgetTopic(topic: string): void {
     for (const [key, partition] of this.partitions) {
       if (partition.topic === topic) this.partitions.delete(key);
@@ -127,7 +133,7 @@ export class History {
     this.promises.delete(topic);
   }
 
-  /** A fresh record, unlike any other. */
+  /** Creates and tracks a new, unique record. */
   newSend(
     to: { topic: string; index: number },
     producer: { name: string; idempotent: boolean; acks: number },
@@ -168,12 +174,11 @@ export class History {
   }
 }
 
-// Records for simulated producers: each can be told from every other by its first bytes, and every
-// byte of it follows from its number, so that whoever reads it knows what it must be.
+// Each generated value starts with the record's id, and its other bytes are derived from that id.
 
 const ID_BYTES = 4;
 const MAGIC = 0x60fa;
-/** Of a tombstone: there is no value to tell it by. */
+/** A tombstone has no value, so it carries its id in this header. */
 const ID_HEADER = "id";
 
 class MaterialSeed {
@@ -183,7 +188,9 @@ class MaterialSeed {
     this.prng = prng;
   }
 
-  /** `keyed`: for a compacted topic, with one of a few keys as a rule, and now and then a tombstone. */
+  /**
+   * `keyed` is for compacted topics: most records use one of a few keys, and some are tombstones.
+   */
   record(id: number, timestampMs: number, size: "any" | "small", keyed: boolean): OutgoingRecord {
     const { prng } = this;
     if (keyed && prng.below(4) === 0) return this.tombstone(id, timestampMs);
@@ -214,7 +221,10 @@ class MaterialSeed {
     return prng.below(8) === 0 ? prng.bytes(8) : Uint8Array.of(prng.below(6));
   }
 
-  /** Mostly small; now and then larger than a small segment, an index interval, a socket's window. */
+  /**
+   * Usually small, but sometimes larger than a small segment, an index interval or a socket's
+   * window.
+   */
   private padding(): number {
     const kind = this.prng.below(100);
     if (kind < 80) return this.prng.below(60);
@@ -223,7 +233,7 @@ class MaterialSeed {
   }
 }
 
-/** The id of a record by its bytes; undefined when no producer of this world made it. */
+/** Returns the record's id, or undefined if this world didn't generate it. */
 export function idOf(record: Pick<RecordView, "value" | "headers">): number | undefined {
   const header = record.headers.find(({ key }) => key === ID_HEADER);
   const value = record.value ?? header?.value ?? null;

@@ -1,5 +1,5 @@
-// A client that asks more than a hundred small questions at once and reads the answers afterwards, as a program
-// does that awaits them all together. The watch on the wire looks that each is answered, and in order.
+// A client that pipelines over a hundred small requests before reading any response. `WireWatch`
+// checks that all responses arrive, in order.
 
 import { beginFrame, endFrame, writeRequestHeader } from "../../../protocol/src/kafka/frame.ts";
 import { MetadataRequest } from "../../../protocol/src/kafka/messages/03-metadata.ts";
@@ -7,12 +7,12 @@ import type { Connection } from "../../../src/runtime/ports.ts";
 import type { SimClient } from "./sim-client.ts";
 
 const VERSION = 12;
-/** More than may be in flight on a connection, so that its socket is paused and resumed. */
+/** More than a connection's in-flight limit, so the node pauses and resumes the socket. */
 const REQUESTS = { least: 110, most: 250 };
 
 export class Pipelining {
   quiet = false;
-  /** Nothing that it asks changes anything. */
+  /** Its requests are read-only, so there's nothing to wait for. */
   readonly underWay = 0;
   readonly #client: SimClient;
   #connection: Connection | undefined;
@@ -39,7 +39,7 @@ export class Pipelining {
     });
   }
 
-  /** In one write, or each would arrive by itself. */
+  /** Sends all requests in one write, so that they arrive together. */
   #askMany(connection: Connection): void {
     const count = this.#client.prng.between(REQUESTS.least, REQUESTS.most);
     connection.write(Array.from({ length: count }, () => this.#request()).flat());

@@ -1,5 +1,5 @@
-// A client that produces: bursts of records to random partitions, each settled once by the producer
-// library. A quiet client sends nothing new and waits for what is under way.
+// A client that produces bursts of records to random partitions. Once `quiet` is set, it only waits
+// for pending records.
 
 import { Producer } from "../../../clients/node/src/producer.ts";
 import type { ProducerOptions } from "../../../clients/node/src/producer.ts";
@@ -44,7 +44,7 @@ export class Producing {
     }
   }
 
-  /** One record, now. */
+  /** Sends one record immediately. */
   send(topic: string, index: number, size: "any" | "small" = "any"): Send {
     const { client, options } = this;
     const { history, verdict } = client.stage;
@@ -67,7 +67,9 @@ export class Producing {
 
 const openEnded: DeliveryReport = { kind: "unknown", code: "given up" };
 
-/** Giving up, or an error that may pass, says nothing of what an earlier attempt has done. */
+/**
+ * After a retriable error or running out of attempts, an earlier attempt may still have succeeded.
+ */
 function isFinal(delivery: DeliveryReport): boolean {
   if (delivery.kind !== "refused") return true;
   const code = Number(delivery.code);

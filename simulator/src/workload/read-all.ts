@@ -1,4 +1,4 @@
-// Reads every log of the world from its start to its end, checked like any other reading.
+// Reads every partition from start to end, with the usual checks on each fetch.
 
 import { Admin } from "../../../clients/node/src/admin.ts";
 import { ErrorCode } from "../../../protocol/src/kafka/error-codes.ts";
@@ -16,7 +16,7 @@ type Reading = {
   readonly partition: PartitionHistory;
   start: number;
   end: number;
-  /** What lies below has been read. */
+  /** Next offset to read. */
   readTo: number;
   readonly records: LoggedRecord[];
 };
@@ -72,7 +72,7 @@ function isRead({ start, end, readTo }: Reading): boolean {
 }
 
 function logOf(start: number, end: number, records: readonly LoggedRecord[]): WholeLog {
-  // The first batch may begin before the log start: a deletion may end in its middle.
+  // The first batch may start before the log start offset, because a deletion can end mid-batch.
   const visible = records.filter(({ offset }) => offset >= start && offset < end);
   return { logStartOffset: start, highWatermark: end, records: visible };
 }

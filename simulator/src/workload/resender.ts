@@ -1,6 +1,6 @@
-// A client that speaks the protocol by hand: it sends batches again that were already taken, within
-// the window of five, and writes under an epoch that it has itself replaced. The first must answer
-// with the first offset, the second must be refused.
+// A client that writes raw Produce requests to test idempotence. It resends one of its last five
+// batches, which must get its original offset. It also writes with a stale epoch, which must be
+// rejected.
 
 import { ClientConnection } from "../../../clients/node/src/connection.ts";
 import type { Outcome } from "../../../protocol/src/base/outcome.ts";
@@ -28,7 +28,7 @@ type Answer = { readonly errorCode: number; readonly baseOffset: number };
 
 export class Retelling {
   quiet = false;
-  /** Its records are settled when their answers come, or never. */
+  /** The world doesn't wait for this client's records. */
   readonly underWay = 0;
   private readonly client: SimClient;
   private readonly meanPauseMs: number;
@@ -51,7 +51,7 @@ export class Retelling {
     client.learn(() => this.begin());
   }
 
-  /** A new identity on a new connection: nothing of before is under way any more. */
+  /** Starts over with a new producer id on a new connection. */
   private begin(): void {
     const { client } = this;
     this.connection?.close();
@@ -74,7 +74,7 @@ export class Retelling {
     });
   }
 
-  /** Goes on after a while, unless everything has begun anew by then. */
+  /** Runs `run` after a random pause, unless the client has started over by then. */
   private later(run: () => void): void {
     const { clock, prng } = this.client;
     const { number } = this;
@@ -127,14 +127,14 @@ export class Retelling {
     const { lossGeneration } = partition;
     this.produce(told.bytes, (answer) => {
       if (answer === undefined) return this.later(() => this.begin());
-      // A snapshot keeps the last batch of a producer alone, as Kafka's does.
+      // As in Kafka, a producer snapshot keeps only each producer's last batch.
       const remembered = newest || told.deaths === client.stage.deaths();
       if (remembered && partition.lossGeneration === lossGeneration && !isPassing(answer)) {
         const same = answer.errorCode === ErrorCode.NONE && answer.baseOffset === told.baseOffset;
-        verdict.hold(same, "a batch sent again is answered with its first offset", () => {
+        verdict.hold(same, "a resent batch gets its original offset", () => {
           const { errorCode, baseOffset } = answer;
           const was = `was at ${told.baseOffset}`;
-          return `${partition.name}: ${was}, answered error ${errorCode} and offset ${baseOffset}`;
+          return `${partition.name}: ${was}, got error ${errorCode} and offset ${baseOffset}`;
         });
       }
       if (answer.errorCode === ErrorCode.NONE) this.later(() => this.act());
@@ -142,7 +142,7 @@ export class Retelling {
     });
   }
 
-  /** Raises the epoch with a batch of its own, then speaks once more under the old one. */
+  /** Bumps the epoch with one batch, then sends another with the old epoch. */
   private speakAsZombie(): void {
     const { client, topic, index } = this;
     const { history, verdict } = client.stage;
@@ -170,8 +170,8 @@ export class Retelling {
         const refused = late.errorCode !== ErrorCode.NONE;
         verdict.hold(
           refused || partition.lossGeneration !== lossGeneration,
-          "a stale producer epoch is refused",
-          () => `${partition.name}: epoch ${before.epoch} after ${before.epoch + 1} was taken`,
+          "a stale producer epoch is rejected",
+          () => `${partition.name}: epoch ${before.epoch} after ${before.epoch + 1} was accepted`,
         );
         if (refused) history.settle(stale, { kind: "refused", code: "" }, client.nowMs());
         this.later(() => this.begin());
@@ -179,7 +179,7 @@ export class Retelling {
     });
   }
 
-  /** One name per producer id, so that its records have one order. */
+  /** Uses one name per producer id, because ordering holds only within an id. */
   private voice(): { name: string; idempotent: boolean; acks: number } {
     return { name: `${this.client.name}.${this.number}`, idempotent: true, acks: -1 };
   }
@@ -205,13 +205,13 @@ export class Retelling {
   }
 }
 
-/** Errors that say nothing of the batch: the partition cannot answer at the moment. */
+/** Errors that mean the partition is temporarily unavailable, and say nothing about the batch. */
 function isPassing({ errorCode }: Answer): boolean {
   return (
     errorCode === ErrorCode.NOT_LEADER_OR_FOLLOWER ||
     errorCode === ErrorCode.KAFKA_STORAGE_ERROR ||
     errorCode === ErrorCode.REQUEST_TIMED_OUT ||
-    // Judged before anything is looked up, and the wall clock may have jumped.
+    // Timestamps are validated before the duplicate check, and the wall clock may have jumped.
     errorCode === ErrorCode.INVALID_TIMESTAMP ||
     errorCode === ErrorCode.UNKNOWN_TOPIC_OR_PARTITION ||
     errorCode === ErrorCode.UNKNOWN_SERVER_ERROR ||

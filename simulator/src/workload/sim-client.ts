@@ -1,5 +1,5 @@
-// One simulated client process: its life, its clock, its watched sockets and its picture of the
-// cluster. Whatever it does ends with it.
+// A simulated client process, with its own clock, watched sockets and cluster metadata. All its
+// activity stops when it ends.
 
 import { Cluster } from "../../../clients/node/src/cluster.ts";
 import type { ClientPorts } from "../../../clients/node/src/connection.ts";
@@ -20,7 +20,7 @@ import { SimSockets } from "../twins/sockets.ts";
 import type { TransactionalClient } from "./transactions/client.ts";
 import type { Verdict } from "../core/verdict.ts";
 
-/** What all clients of a world share. */
+/** State shared by all clients of a world. */
 export type Stage = {
   readonly scheduler: Scheduler;
   readonly machines: Map<string, SimMachine>;
@@ -32,9 +32,9 @@ export type Stage = {
   readonly broker: SocketAddress;
   readonly requestTimeoutMs: number;
   readonly topics: readonly { readonly name: string; readonly partitions: number }[];
-  /** How often a worker or the whole node has died so far. */
+  /** Returns the number of worker and node crashes so far. */
   deaths(): number;
-  /** Whether something is broken at the moment, or was and may still be felt. */
+  /** True while a fault is active or may still have effects. */
   troubled(): boolean;
 };
 
@@ -76,14 +76,14 @@ export class SimClient {
     return this.stage.scheduler.nowMs();
   }
 
-  /** Again and again, after random times of this mean, until `run` answers false. */
+  /** Calls `run` at random intervals with the given mean, until it returns false. */
   every(meanMs: number, run: () => boolean | void): void {
     this.clock.startTimer(meanMs * (0.1 + 1.8 * this.prng.float()), () => {
       if (run() !== false) this.every(meanMs, run);
     });
   }
 
-  /** The picture of the world's topics, asked for until it is there. */
+  /** Refreshes metadata until all of the world's topics are known. */
   learn(done: () => void): void {
     const names = this.stage.topics.map(({ name }) => name);
     this.cluster.refresh(names, () => {
@@ -109,7 +109,6 @@ export class SimClient {
   }
 }
 
-// The partitions of a world's topics.
 
 export function allPartitions(topics: Stage["topics"]): TopicPartition[] {
   return topics.flatMap(({ name: topic, partitions }) =>

@@ -1,5 +1,5 @@
-// A client that means no good: garbage, lengths that lie, half a frame and then silence, another
-// protocol, and connections dropped at any moment. All it may ever achieve is to lose its connection.
+// A client that sends malformed input: garbage, wrong lengths, half a frame, or HTTP. It also drops
+// connections at random. The only acceptable effect is that its own connection closes.
 
 import type { Prng } from "../../../src/base/prng.ts";
 import type { Connection, Sockets } from "../../../src/runtime/ports.ts";
@@ -17,7 +17,7 @@ export class Vandal {
 
   constructor(client: SimClient, machine: SimMachine, meanPauseMs: number) {
     this.client = client;
-    // Unwatched: whoever breaks the protocol has no right to an answer.
+    // These sockets aren't watched, because malformed requests don't require a response.
     this.sockets = new SimSockets(client.life, machine, client.stage.machines);
     client.every(meanPauseMs, () => this.act());
   }
@@ -57,11 +57,11 @@ function insult(prng: Prng): Uint8Array {
     case 2:
       return framed(prng.pick([-1, 0, 1, 0x7fff_ffff, -0x8000_0000]), prng.bytes(8));
     case 3:
-      // Half a frame, and then nothing.
+      // Half a frame, then silence.
       return framed(1_000, prng.bytes(prng.below(999)));
     case 4: {
       const body = prng.bytes(prng.between(10, 300));
-      // A header that looks right in front of nonsense.
+      // A plausible header followed by garbage.
       const view = new DataView(body.buffer);
       view.setInt16(0, prng.pick([0, 1, 2, 3, 10, 18, 19, 22, 75]));
       view.setInt16(2, prng.below(14));

@@ -1,4 +1,5 @@
-// The data directories of simulated nodes, each on a disk of its own, and where in them a partition lies.
+// The data directories of simulated nodes, each on its own disk, and helpers for finding partitions
+// in them.
 
 import {
   decodeMetaProperties,

@@ -1,5 +1,5 @@
-// A whole node in a simulated world: the production composition on simulated ports, on a machine with
-// a disk that outlives it. It is started, stopped, killed and cut off as often as the world likes.
+// A complete production node running on simulated ports. Its machine and disk outlive the process,
+// which the world can start, stop, kill and pause.
 
 import type { NodeCounts } from "../../../src/actors/front-door/counters/reading.ts";
 import type { BrokerSettings } from "../../../src/config/broker-config.ts";
@@ -40,24 +40,24 @@ import { SimThreads } from "../twins/threads.ts";
 
 const DATA_DIRECTORY = "/data";
 const READY_WITHIN_MS = 600_000;
-/** A dead process is started again after this time at most, as a service manager would. */
+/** Maximum delay before a dead process is restarted, as a service manager would do. */
 const RESTART_MS = 200;
 
 export type SimNodeOptions = {
   readonly config: BrokerSettings;
   readonly workers: number;
   readonly hasAside?: boolean;
-  /** What nodes show one another. */
+  /** Certificates for connections between nodes. */
   readonly certificates?: Pick<Sockets, "bulkTls" | "nodeTls"> | undefined;
   readonly timerLatenessMs: number;
   readonly bug: PlantedBug | undefined;
 };
 
 export type SimNodeEvents = {
-  /** The process ended though nobody asked it to, or could not start. */
+  /** Called when the process exits unexpectedly or fails to start. */
   failed(reason: string): void;
   logged(level: LogLevel, event: string, fields: Readonly<Record<string, unknown>>): void;
-  /** A worker begins, with what its predecessor has left on disk. */
+  /** Called when a worker starts or restarts. */
   workerStarts(): void;
 };
 
@@ -71,28 +71,28 @@ export class SimNode {
   readonly wall: SimWall;
   readonly freezer = new Freezer();
   state: NodeState = "down";
-  /** Nobody starts it again. */
+  /** Prevents restarts. */
   staysDown = false;
-  /** How often the process or one of its workers has ended, in good order or not. */
+  /** Number of times that the process or one of its workers has ended, cleanly or not. */
   deaths = 0;
-  /** When it ended without a clean stop: whoever is told of that has to think that the power went. */
+  /** Times of unclean shutdowns. */
   readonly uncleanEndsMs: number[] = [];
   /**
-   * When its machine lost power, or its disk was lost: what was written and not synced may be gone. And when it was
-   * killed before it had left its mark, so that nobody could tell.
+   * Times when unsynced writes may have been lost: a power cut, a lost disk, or a kill before the
+   * boot marker was written, which looks like a power cut.
    */
   readonly writesLostMs: number[] = [];
-  /** When its process last stood still; one that is killed or begins anew has not. */
+  /** The current process's most recent pause. */
   stoodStill: { readonly fromMs: number; readonly toMs: number } | undefined;
   /** A data directory was deleted or has failed under this process. The metadata may still count on it. */
   lacksDirectory = false;
   private pausedMs = 0;
-  /** Whatever it has had, the latest last. */
+  /** Every disk that the node has had, oldest first. */
   readonly disks: SimDisk[];
   private readonly scheduler: Scheduler;
   private readonly machines: ReadonlyMap<string, SimMachine>;
   private readonly peers: SimPeerNetwork;
-  /** What its next process is started with. */
+  /** Settings for the next start. */
   config: BrokerSettings;
   private readonly options: SimNodeOptions;
   private readonly events: SimNodeEvents;
@@ -164,7 +164,7 @@ export class SimNode {
     });
   }
 
-  /** An orderly stop. `done` hears whether everything was closed cleanly. */
+  /** Stops the node gracefully. Calls `done` with whether everything closed cleanly. */
   stop(withinMs: number, done: (clean: boolean) => void): void {
     const { node, process } = this;
     if (this.state !== "up" || node === undefined || process === undefined) return done(false);
@@ -176,7 +176,7 @@ export class SimNode {
     });
   }
 
-  /** Nothing but what the process had written stays, and that in the machine's memory. */
+  /** Kills the process. Its unsynced writes stay in the page cache. */
   kill(): void {
     if (this.state === "down") return;
     this.goDown();
@@ -190,14 +190,16 @@ export class SimNode {
     this.scheduler.after(50 + 500 * this.draw(), "power is back", () => this.machine.powerOn());
   }
 
-  /** The machine comes back with a disk that holds nothing. */
+  /** Kills the process and replaces its disk. */
   loseDisk(disk: SimDisk): void {
     this.kill();
     this.writesLostMs.push(this.scheduler.nowMs());
     this.disks.push(disk);
   }
 
-  /** A data directory is deleted while the node runs. `before` has what the disk held until then. */
+  /**
+   * Deletes a data directory while the node runs. `before` is a copy of the disk from just before.
+   */
   loseDirectory(directory: string, before: SimDisk, prng: Prng): void {
     this.writesLostMs.push(this.scheduler.nowMs());
     this.lacksDirectory = true;
@@ -205,7 +207,7 @@ export class SimNode {
     this.disk.replaceDirectory(directory, null, prng);
   }
 
-  /** Writes that weren't synced may be lost with it. */
+  /** Unsynced writes may be lost with the directory. */
   failDirectory(directory: string, isReadOnly: boolean): void {
     this.writesLostMs.push(this.scheduler.nowMs());
     this.lacksDirectory = true;
@@ -213,7 +215,7 @@ export class SimNode {
     else this.disk.failsBelow = directory;
   }
 
-  /** As by SIGSTOP. */
+  /** Pauses the process, like SIGSTOP. */
   pause(): void {
     if (this.state === "down" || this.freezer.standsStill) return;
     this.pausedMs = this.scheduler.nowMs();
@@ -227,7 +229,7 @@ export class SimNode {
     this.freezer.thaw();
   }
 
-  /** Starts a process that is down again, a little later. */
+  /** Starts the process after a short delay, if it's down. */
   restartSoon(): void {
     if (this.restartDue || this.staysDown) return;
     this.restartDue = true;
@@ -244,17 +246,17 @@ export class SimNode {
     this.threads?.kill(workerIndex, kind);
   }
 
-  /** The counters of every worker that runs. */
+  /** Returns the counters of every running worker. */
   stats(): WorkerStats[] {
     return [...this.workers.values()].map((worker) => worker.stats());
   }
 
-  /** What clients have asked of it since it started; it is up. */
+  /** Reports request counts since the start. The node must be up. */
   count(done: (counts: NodeCounts) => void): void {
     this.node?.count(done);
   }
 
-  /** What metrics are made of; it is up. */
+  /** Reports the data behind the metrics. The node must be up. */
   read(done: (report: NodeReport) => void): void {
     if (this.node !== undefined) runSteps(readNode(this.node.asking), done);
   }
@@ -292,7 +294,7 @@ export class SimNode {
   private newThreads(process: Life): SimThreads {
     const { workers: workerCount, hasAside = false } = this.options;
     const disks = new Map<Life, LifeDisk>();
-    // Operations of a dead worker go on until they are over: they belong to the process.
+    // Disk operations belong to the process, so they continue after their worker dies.
     const disk = this.disk.port((delayMs, run) => void process.after(delayMs, "disk", run));
     return new SimThreads(process, this.scheduler.stream(`${process.name} threads`), {
       workerCount,

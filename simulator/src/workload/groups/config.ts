@@ -1,4 +1,4 @@
-// What groups a world has, and how restless their members are: drawn anew for every seed.
+// Draws a world's consumer groups from the seed, including how often their members misbehave.
 
 import type { Prng } from "../../../../src/base/prng.ts";
 import type { AssignorName } from "../../../../clients/node/src/group/assignors/index.ts";
@@ -11,32 +11,34 @@ export type GroupDraw = {
     readonly maxPollIntervalMs: number;
   };
   readonly members: number;
-  /** Each speaks now the one protocol and now the other, so that the group changes over. */
+  /** Members pick a protocol at random on each join, so the group keeps converting. */
   readonly isMixed: boolean;
-  /** Static members: who comes after a death takes its place. */
+  /** Uses static membership: a restarted member takes over its predecessor's assignment. */
   readonly areStatic: boolean;
-  /** By pattern, or by the names of all topics. */
+  /** Subscribes by pattern instead of by topic names. */
   readonly byPattern: boolean;
-  /** How long a member works on what a poll gave it. */
+  /** Mean time that a member spends processing the result of a poll. */
   readonly workMs: number;
-  /** Mean time between two of a kind, per member; 0 for none. */
+  /** Mean time between events of each kind, per member. 0 disables the kind. */
   readonly restless: {
     readonly leaveMs: number;
-    /** The application does not poll for a while. */
+    /** The application stops polling for a while. */
     readonly stallMs: number;
-    /** The process stands still and wakes up as a zombie, perhaps. */
+    /** The process pauses, and may resume as a zombie. */
     readonly freezeMs: number;
-    /** A commit in the name of a generation that is over. */
+    /** The member commits with an old generation. */
     readonly oldCommitMs: number;
   };
 };
 
-/** The coordinator's own rhythms, quick enough that each is met within a few seconds. */
+/**
+ * Returns broker settings with intervals short enough that each timer fires within a few seconds.
+ */
 export function drawGroupBroker(groups: readonly GroupDraw[], prng: Prng): Record<string, string> {
   const heartbeatMs = prng.pick([100, 300]);
   const sessions = groups.map(({ options }) => options.sessionTimeoutMs);
-  // An empty group goes when it has no offsets, and nobody could tell that from a static member's
-  // return into the generation that it left.
+  // An empty group without offsets is deleted. The checker couldn't distinguish that from a static
+  // member returning to its old generation.
   const mayVanish = groups.every(({ areStatic }) => !areStatic);
   return {
     "group.initial.rebalance.delay.ms": String(prng.pick([0, 50, 500])),
@@ -55,7 +57,7 @@ export function drawGroupBroker(groups: readonly GroupDraw[], prng: Prng): Recor
   };
 }
 
-/** Nobody is taken for dead who loses the node for the time of a restart. */
+/** Long enough for sessions to survive a restart of the node. */
 export const LONG_SESSION_MS = 2_500;
 
 export function drawGroups(prng: Prng): GroupDraw[] {
@@ -82,7 +84,7 @@ function drawGroup(index: number, prng: Prng): GroupDraw {
       offsetReset: "earliest",
       metadataMaxAgeMs: prng.pick([500, 3_000]),
       maxWaitMs: prng.pick([300, 1_000]),
-      // A backlog as a whole would be longer on a slow wire than an answer may be.
+      // On a slow network, fetching the whole backlog at once would exceed the request timeout.
       maxBytes: 20_000,
       partitionMaxBytes: 20_000,
     },
@@ -100,7 +102,7 @@ function drawGroup(index: number, prng: Prng): GroupDraw {
   };
 }
 
-/** For a quick look at what can go wrong in a group. */
+/** Returns a group whose members often leave and stall, to provoke bugs quickly. */
 export function restlessGroup(protocol: "classic" | "consumer", prng: Prng): GroupDraw {
   const drawn = drawGroup(0, prng);
   return {

@@ -1,6 +1,6 @@
-// What is asked of groups once nothing is broken any more: each becomes stable within a bound, reads to
-// the end, and stays as it is; and when the node ends and starts again under it, in good order or not,
-// nobody in it notices and what is told of it is the same.
+// Final checks on groups after the faults have stopped. Each group must stabilize within a time
+// limit, read to the end, and not rebalance again. After a clean or unclean restart of the node,
+// members must be unaffected and the group's description unchanged.
 
 import { CoordinatorLink } from "../../../../clients/node/src/group/coordinator-link.ts";
 import { GroupOffsets } from "../../../../clients/node/src/group/group-offsets.ts";
@@ -26,15 +26,17 @@ import { allPartitions } from "../sim-client.ts";
 import type { GroupMember } from "./member.ts";
 import type { Workforce } from "../client-pool.ts";
 
-/** Longer than it takes a member that stood still to hear that it is out, or one assignment to come
- * after another. */
+/**
+ * Longer than a paused member needs to learn that it was removed, and longer than the gap between
+ * two assignments.
+ */
 const STABLE_FOR_MS = 1_500;
 const MARGIN_MS = 15_000;
 const READ_WITHIN_MS = 120_000;
 const STILL_WITHIN_MS = 65_000;
 const TOLD_WITHIN_MS = 30_000;
 
-/** What the world lends. */
+/** The parts of the world that these checks need. */
 type Epilogue = {
   readonly config: WorldConfig;
   readonly workforce: Workforce;
@@ -45,7 +47,7 @@ type Epilogue = {
   mustHappen(what: string, condition: () => boolean, withinMs: number): void;
   pass(spanMs: number): void;
   restart(how: "orderly" | "killed"): void;
-  /** Where a partition must have been read to. */
+  /** Returns the offset up to which a partition must be read. */
   endOf(topic: string, partition: number): number;
 };
 
@@ -66,12 +68,12 @@ export function groupEpilogue(epilogue: Epilogue): void {
   for (const member of workforce.groupMembers()) member.still = true;
   const areStill = (): boolean => workforce.groupMembers().every(({ commits }) => commits === 0);
   epilogue.mustHappen("every commit is settled", areStill, STILL_WITHIN_MS);
-  // Who had begun to stand still before all was quiet may have been put out meanwhile, and comes back.
-  epilogue.mustHappen("every group is stable once nobody commits", areStable, withinMs);
+  // A member that paused before the faults stopped may have been removed since, and has to rejoin.
+  epilogue.mustHappen("every group is stable after commits stop", areStable, withinMs);
   if (verdict.violation !== undefined) return;
   const before = generations(workforce);
   const sessions = config.groups.map(({ options }) => options.sessionTimeoutMs);
-  // An answer and the next heartbeat that both straggle outlast a short session.
+  // A delayed response followed by a delayed heartbeat can exceed a short session timeout.
   if (2 * delayMsMax(config.network) >= Math.min(...sessions)) return;
   stayAsTheyAre(epilogue, before, 1.5 * Math.max(...sessions));
   if (verdict.violation !== undefined || Math.min(...sessions) < LONG_SESSION_MS) return;
@@ -79,7 +81,7 @@ export function groupEpilogue(epilogue: Epilogue): void {
   epilogue.restart(epilogue.prng.pick(["orderly", "killed"]));
   const after = takePortraits(epilogue);
   for (const [groupId, portrait] of portraits) {
-    verdict.hold(after.get(groupId) === portrait, "a replayed group is the one that lived", () => {
+    verdict.hold(after.get(groupId) === portrait, "a group is unchanged after a restart", () => {
       return `${groupId}: ${portrait}\n  is now ${after.get(groupId)}`;
     });
   }
@@ -89,7 +91,7 @@ export function groupEpilogue(epilogue: Epilogue): void {
 function stayAsTheyAre(epilogue: Epilogue, before: string, forMs: number): void {
   epilogue.pass(forMs);
   const now = generations(epilogue.workforce);
-  epilogue.verdict.hold(now === before, "a stable group stays as it is", () => {
+  epilogue.verdict.hold(now === before, "a stable group doesn't rebalance", () => {
     return `${before}\n  is now ${now}`;
   });
 }
@@ -99,12 +101,12 @@ function takePortraits(epilogue: Epilogue): ReadonlyMap<string, string> {
   const client = epilogue.newClient();
   const portraits = new GroupPortraits(client, config.groups);
   const areTaken = (): boolean => portraits.taken.size === config.groups.length;
-  epilogue.mustHappen("a healed node tells of its groups", areTaken, TOLD_WITHIN_MS);
+  epilogue.mustHappen("a healed node describes its groups", areTaken, TOLD_WITHIN_MS);
   client.end();
   return portraits.taken;
 }
 
-/** A lost answer is noticed, a dead member's session ends, and there may be two rebalances. */
+/** Allows time to detect a lost response, expire a dead member's session, and rebalance twice. */
 function boundOf({ requestTimeoutMs }: WorldConfig, { options }: GroupDraw): number {
   const { sessionTimeoutMs, maxPollIntervalMs } = options;
   return requestTimeoutMs + 4 * sessionTimeoutMs + 4 * maxPollIntervalMs + MARGIN_MS;
@@ -114,7 +116,7 @@ function membersOf({ workforce }: Epilogue, draw: GroupDraw): GroupMember[] {
   return workforce.groupMembers().filter((member) => member.draw === draw);
 }
 
-/** All are in, and every partition is somebody's. */
+/** True if all members have joined and every partition is assigned. */
 function isStable(epilogue: Epilogue, draw: GroupDraw): boolean {
   const members = membersOf(epilogue, draw);
   if (!members.every(({ isSettled }) => isSettled)) return false;
@@ -140,8 +142,8 @@ function generations(workforce: Workforce): string {
   return members.join("; ");
 }
 
-// All that a node tells of its groups: members, generation, assignments, committed offsets. Two of them,
-// from before and after a restart, must be the same: what is replayed is what was alive.
+// Snapshots of each group's members, generation, assignments and committed offsets, for comparison
+// across a restart.
 
 const describeApi = { request: DescribeGroupsRequest, response: DescribeGroupsResponse };
 const describeConsumerApi = {
@@ -159,7 +161,7 @@ type Described = {
 
 class GroupPortraits {
   private readonly client: SimClient;
-  /** By group id, once it is known. */
+  /** Completed snapshots by group id. */
   readonly taken = new Map<string, string>();
 
   constructor(client: SimClient, groups: readonly GroupDraw[]) {
@@ -193,7 +195,7 @@ class GroupPortraits {
     if (protocol !== "consumer" && !isMixed) return asClassic();
     const body = { groupIds: [groupId], includeAuthorizedOperations: false };
     link.call(describeConsumerApi, body, (outcome) => {
-      // Which it is by now, nobody else knows.
+      // A mixed group may currently use either protocol.
       const isOther =
         outcome.ok && outcome.value.groups[0]?.errorCode === ErrorCode.GROUP_ID_NOT_FOUND;
       if (isMixed && isOther) asClassic();

@@ -1,5 +1,4 @@
-// What the members of a world's groups did and were told: commits and what came of them, and what was
-// assigned to whom. The checkers read it; nobody else does.
+// Records the commits and assignments of a world's group members, for the checkers.
 
 import type { Identity } from "../../../../clients/node/src/group/membership.ts";
 
@@ -7,39 +6,42 @@ import type { Identity } from "../../../../clients/node/src/group/membership.ts"
 export type Commit = {
   readonly offset: number;
   readonly sentAtMs: number;
-  /** `unknown`: it may have been carried out, or may be yet. */
+  /** `unknown`: the commit may have taken effect, or still may. */
   outcome: "pending" | "ok" | "refused" | "unknown";
   settledAtMs: number;
 };
 
-/** `who`: the same for a static member before and after it was away. */
+/** `who` stays the same when a static member restarts. */
 export type Grant = {
   readonly who: string;
-  /** It was decided between these. */
+  /** The coordinator made the assignment between these two times. */
   readonly askedAtMs: number;
   readonly atMs: number;
 };
 
 export class GroupHistory {
   readonly groupId: string;
-  /** By the key of the partition, in the order sent. */
+  /** Commits by partition key, in the order sent. */
   readonly commits = new Map<string, Commit[]>();
-  /** Generation or member epoch -> partition -> to whom it was assigned in it. */
+  /** Generation or member epoch -> partition -> assigned member. */
   readonly ownersIn = new Map<number, Map<string, string>>();
-  /** Partition -> to whom it was last assigned, and when. */
+  /** Latest assignment of each partition. */
   readonly grants = new Map<string, Grant>();
-  /** Generation -> what its members still owned when they entered it. */
+  /** Generation -> partition -> member that still owned it when joining. */
   readonly keptInto = new Map<number, Map<string, string>>();
-  /** Whoever left, died, or heard that it is out. */
+  /** Members that left, died, or learned that they were removed. */
   readonly ended = new Set<string>();
-  /** Member -> when it last heard that it is one. */
+  /** Time when each member's membership was last confirmed. */
   readonly heardAtMs = new Map<string, number>();
   latestGeneration = -1;
-  /** When it had begun already. */
+  /** A time by which the latest generation had started. */
   latestAtMs = -1;
-  /** Of whoever is first known to be in the group, or in it anew: what was asked before is over. */
+  /**
+   * Join time of the first known member since the group was created or recreated. Earlier requests
+   * are obsolete.
+   */
   firstEnteredAtMs = -1;
-  /** When the group began anew, as one does of which nothing was left: from its first generation on. */
+  /** Time when the group was last recreated, restarting at its first generation. */
   beganAtMs = -1;
 
   constructor(groupId: string) {

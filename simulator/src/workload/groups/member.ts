@@ -1,6 +1,5 @@
-// A client that is a member of a group: it polls, works on what it got, commits, and does what members
-// do that are a burden to their group: it leaves and comes back, does not poll for too long, stands
-// still and wakes up, and commits in the name of a generation that is over.
+// A group member that polls, processes and commits. It also misbehaves: it leaves and rejoins,
+// stops polling, pauses, and commits with an old generation.
 
 import type { ClientError } from "../../../../clients/node/src/client-error.ts";
 import type { ConsumedRecord } from "../../../../clients/node/src/consumer.ts";
@@ -18,16 +17,16 @@ import type { SimClient } from "../sim-client.ts";
 
 const POLL_MS = 1_000;
 const REST_MS = 300;
-/** In part it may have been carried out. */
+/** Errors after which part of a commit may have taken effect. */
 const partial: ReadonlySet<string> = new Set(["UNKNOWN_TOPIC_OR_PARTITION", "UNKNOWN_TOPIC_ID"]);
 
 export class GroupMember {
-  /** It neither leaves nor stalls any more. */
+  /** Stops the member from misbehaving. */
   quiet = false;
-  /** It reads and commits nothing new. */
+  /** Stops the member from starting new commits. */
   still = false;
   readonly underWay = 0;
-  /** Whose outcome is open. */
+  /** Number of pending commits. */
   commits = 0;
   readonly draw: GroupDraw;
   private readonly client: SimClient;
@@ -40,7 +39,7 @@ export class GroupMember {
   private isLeaving = false;
   private readonly lastOffsets = new Map<string, number>();
 
-  /** `place`: the how-manieth member of its group. */
+  /** `place` is the member's index in its group. */
   constructor(client: SimClient, draw: GroupDraw, place: number) {
     this.client = client;
     this.draw = draw;
@@ -54,19 +53,19 @@ export class GroupMember {
       this.sometimes(leaveMs, () => this.leaveAndReturn());
       this.sometimes(stallMs, () => this.stall());
       this.sometimes(freezeMs, () => this.freeze());
-      // A generation of the other protocol may be over in the one and go on in the other.
+      // In a mixed group, a generation that has ended in one protocol may be current in the other.
       if (draw.options.protocol === "classic" && !draw.isMixed) {
         this.sometimes(oldCommitMs, () => this.old.commit());
       }
     });
   }
 
-  /** Undefined while it is away. */
+  /** Undefined while the member is out of the group. */
   get consumer(): GroupConsumer | undefined {
     return this.made;
   }
 
-  /** As far as it knows. */
+  /** True if the member is running and believes that the rebalance is over. */
   get isSettled(): boolean {
     return this.made?.isSettled === true && !this.client.freezer.standsStill;
   }
@@ -90,7 +89,7 @@ export class GroupMember {
     return checker;
   }
 
-  // ------------------------------------------------------------ in and out
+  // Joining and leaving
 
   private enter(): void {
     const { draw, client } = this;
@@ -131,7 +130,7 @@ export class GroupMember {
     this.poll(consumer);
   }
 
-  /** Its clock counts from a start of its own. */
+  /** Converts from the client's monotonic clock, which has its own origin. */
   private worldTime(clockMs: number): number {
     return this.client.nowMs() - (this.client.clock.monotonicMs() - clockMs);
   }
@@ -164,7 +163,7 @@ export class GroupMember {
     life.after(spanMs, "thaw", () => freezer.thaw());
   }
 
-  // ------------------------------------------------------------ reading
+  // Reading
 
   private poll(consumer: GroupConsumer): void {
     if (consumer !== this.made) return;
@@ -180,7 +179,7 @@ export class GroupMember {
         if (consumer !== this.made) return;
         const { autoCommit } = this.draw.options;
         if (this.still || autoCommit || this.client.prng.chance(0.6)) return this.poll(consumer);
-        // Sometimes it waits for what becomes of it, sometimes it does not.
+        // Randomly wait for the commit's result, or keep polling.
         const persistent = this.client.prng.chance(0.5);
         const offsets = this.positions(consumer, consumer.assignment());
         consumer.commit(offsets, { persistent }, () => {
@@ -200,17 +199,19 @@ export class GroupMember {
       const mayRepeat = history.partition(topic, partition).lossGeneration > 0;
       verdict.hold(
         last === undefined || last < offset || mayRepeat,
-        "a member reads a partition forwards",
+        "a member reads a partition in order",
         () => `${this.client.name}, ${key}: ${offset} after ${last}`,
       );
     }
   }
 
-  /** Another member of its name has come, or it came while the last one was still there. */
+  /**
+   * The only acceptable failure is a conflict between two static members with the same instance id.
+   */
   private failed(failure: ClientError): void {
     const { verdict } = this.client.stage;
     const isRivalry = /^(FENCED|UNRELEASED)_INSTANCE_ID$/.test(failure.code);
-    verdict.hold(isRivalry && this.instanceId !== undefined, "no member fails for good", () => {
+    verdict.hold(isRivalry && this.instanceId !== undefined, "no member fails permanently", () => {
       return `${this.client.name}: ${failure.message}`;
     });
     this.leaveAndReturn();
@@ -225,7 +226,7 @@ export class GroupMember {
       this.given(partitions);
       done();
     };
-    // What is committed by itself has been, by now.
+    // With auto-commit, the consumer has already committed.
     const isDone = this.still || this.draw.options.autoCommit === true;
     if (isDone || this.client.prng.chance(0.3)) return given();
     consumer.commit(this.positions(consumer, partitions), { persistent: false }, given);
@@ -236,7 +237,7 @@ export class GroupMember {
     for (const partition of partitions) this.lastOffsets.delete(keyOf(partition));
   }
 
-  // ------------------------------------------------------------ commits
+  // Commits
 
   private positions(consumer: GroupConsumer, partitions: readonly TopicPartition[]) {
     return partitions.flatMap((partition): OffsetToCommit[] => {
@@ -245,7 +246,7 @@ export class GroupMember {
     });
   }
 
-  /** Also those that the consumer makes by itself. */
+  /** Records every commit, including automatic ones. */
   private committing(offsets: readonly OffsetToCommit[]): (failure?: ClientError) => void {
     const { client, history } = this;
     const sent = offsets.map((each) => {
@@ -263,8 +264,8 @@ export class GroupMember {
   }
 }
 
-// Commits in the name of a generation that a member once was in, as a zombie sends them that has not
-// heard that the group has gone on. Once it has, none may be taken.
+// Sends commits with one of the member's old generations, as a zombie would. The coordinator must
+// reject them.
 
 type Remembered = { readonly identity: Identity; readonly partition: TopicPartition };
 
@@ -302,7 +303,7 @@ class OldGeneration {
       commit.settledAtMs = client.nowMs();
       client.stage.verdict.hold(
         failure !== undefined,
-        "a commit of an old generation is refused",
+        "a commit from an old generation is rejected",
         () => {
           const by = `${identity.memberId} of generation ${identity.generationId}`;
           return `${history.groupId}, ${keyOf(partition)}: by ${by}, in ${history.latestGeneration}`;
@@ -311,7 +312,9 @@ class OldGeneration {
     });
   }
 
-  /** Not by the member's own way: that has gone on. */
+  /**
+   * Uses a separate coordinator link, because the member's own has moved on to the new generation.
+   */
   private get offsets(): GroupOffsets {
     const { cluster } = this.client;
     const { groupId } = this.history;

@@ -1,4 +1,4 @@
-// A client that asks now and then what the groups have committed, and has it checked.
+// A client that periodically fetches and checks the groups' committed offsets.
 
 import { CoordinatorLink } from "../../../../clients/node/src/group/coordinator-link.ts";
 import { GroupOffsets } from "../../../../clients/node/src/group/group-offsets.ts";

@@ -1,4 +1,4 @@
-// A commit from outside of a group: nobody is a member, and the offset counts all the same.
+// Commits an offset without joining the group.
 
 import { ZERO_UUID } from "../../../../protocol/src/base/uuid.ts";
 import type { Cluster } from "../../../../clients/node/src/cluster.ts";
@@ -18,7 +18,7 @@ export type LoneCommit = {
   readonly offset: number;
 };
 
-/** Of partition 0. `done` hears whether it was acknowledged. */
+/** Commits for partition 0. Calls `done` with whether the commit was acknowledged. */
 export function commitAlone(
   cluster: Cluster,
   link: CoordinatorLink,

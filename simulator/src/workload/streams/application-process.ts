@@ -1,5 +1,5 @@
-// One process of an application: it is killed, stands still, is stopped and started again, and finds the state directory of
-// its machine as it left it, or as a power cut did.
+// One process of a streams application, which gets killed, paused and restarted. Its state
+// directory survives, except for the commits that a power cut loses.
 
 import type { Application } from "../../../../clients/streams/src/app/application.ts";
 import { Application as Running } from "../../../../clients/streams/src/app/application.ts";
@@ -30,7 +30,7 @@ export class ApplicationProcess {
   #freezer = new Freezer();
   #client: ClusterClient;
   #application: Application | undefined;
-  /** Nothing happens to it any more. */
+  /** Stops further faults in this process. */
   isQuiet = false;
   isRunning = false;
 
@@ -101,13 +101,13 @@ export class ApplicationProcess {
     });
   }
 
-  /** The cluster may have had its troubles for too long. Whatever is no `StreamsError` is a bug. */
+  /** A `StreamsError` is acceptable while the cluster has faults. Any other failure is a bug. */
   #failed(client: ClusterClient, reason: unknown): void {
     if (client !== this.#client) return;
     const isOfStreams = reason instanceof StreamsError && !this.isQuiet;
     const told = reason instanceof Error ? (reason.stack ?? reason.message) : String(reason);
-    this.#stage.verdict.hold(isOfStreams, "no application stops by itself", () => told);
-    // What it is in the middle of comes to its end.
+    this.#stage.verdict.hold(isOfStreams, "no application stops unexpectedly", () => told);
+    // Let the current call stack unwind first.
     client.life.after(0.001, "failed", () => {
       if (client === this.#client) this.#kill();
     });
@@ -124,7 +124,7 @@ export class ApplicationProcess {
 
   #stop(): void {
     const client = this.#client;
-    // One that stands still hears of it afterwards.
+    // A paused process handles the stop after it resumes.
     this.#freezer.pass(() => {
       this.isRunning = false;
       this.#application?.close(() => {

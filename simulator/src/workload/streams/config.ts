@@ -1,26 +1,25 @@
-// How a world runs an application of streams, drawn from its seed.
+// Draws the settings of a streams application from the seed.
 
 import type { Prng } from "../../../../src/base/prng.ts";
 
 export type StreamsDraw = {
-  /** Processes that share the work. */
   readonly processes: number;
   readonly partitions: number;
   readonly words: number;
   /** Mean time between two words. */
   readonly wordMs: number;
-  /** Else at least once: nothing is lost, and some may count twice. */
+  /** If false, processing is at-least-once, and words may be counted twice. */
   readonly isExactlyOnce: boolean;
   readonly isCached: boolean;
   readonly standbys: number;
   readonly recoveryLagMax: number;
   readonly commitMs: number;
   readonly transactionMs: number;
-  /** Mean times until a process is killed, stands still, or is stopped and started again; 0: never. */
+  /** Mean times until a process is killed, paused, or cleanly restarted. 0 means never. */
   readonly killMs: number;
   readonly freezeMs: number;
   readonly moveMs: number;
-  /** Of a killed process's machine: its state directory may be behind afterwards. */
+  /** Kills per thousand that are power cuts, which may roll back the state directory. */
   readonly powerCutPerMille: number;
 };
 

@@ -1,5 +1,5 @@
-// An application of streams in a world of several nodes: it counts words, in processes that fail while nodes do. When all is
-// calm every word must have been counted once, whoever has counted it: in what the application wrote, and in its stores.
+// A word count application for cluster worlds, whose processes fail along with the nodes. After the
+// faults stop, every word must be counted exactly once, both in the output topic and in the stores.
 
 import { Producer } from "../../../../clients/node/src/producer.ts";
 import { StreamsBuilder } from "../../../../clients/streams/src/dsl/streams-builder.ts";
@@ -23,7 +23,7 @@ const COUNTED_WITHIN_MS = 60_000;
 const LOOK_AGAIN_MS = 500;
 const counts = keyValueStore("counts", { key: text, value: int64 });
 
-/** Each update is written with its key, so that a reader of values alone can tell them apart. */
+/** Each output value includes its key, so the reader only needs the values. */
 function countingWords(): Topology {
   const builder = new StreamsBuilder();
   builder
@@ -61,7 +61,7 @@ export class ClusterStreams {
   }
 
   quiet(): void {
-    // What it still tries to write would come after the words were looked at.
+    // Stop the feeder, or its retries could add words after we've counted them.
     this.#feeder.life.end();
     for (const process of this.#processes) process.isQuiet = true;
   }
@@ -72,20 +72,20 @@ export class ClusterStreams {
     let wanted: ReadonlyMap<string, number> = new Map();
     let told = "";
     const isCounted = (): boolean => {
-      // What was on its way may have arrived since the last look.
+      // Words in flight may have arrived since the last check.
       wanted = this.#words();
       told = this.#difference(wanted);
       return told === "";
     };
     this.#eventually("every word is counted", isCounted, () => told);
     this.#eventually(
-      "stores have what was written",
+      "the stores match the output",
       () => this.#storesDiffer(wanted) === "",
       () => this.#storesDiffer(wanted),
     );
   }
 
-  /** How often each is there to be counted. */
+  /** Returns the expected count of each word. */
   #words(): ReadonlyMap<string, number> {
     const found = new Map<string, number>();
     for (const value of this.#read(WORDS).texts.flat()) {
@@ -95,7 +95,7 @@ export class ClusterStreams {
     return found;
   }
 
-  /** Looked at now and then: each look reads a topic. */
+  /** Polls at a slow interval, because each check reads a whole topic. */
   #eventually(what: string, condition: () => boolean, instead: () => string): void {
     const { verdict } = this.#stage;
     const untilMs = this.#stage.nowMs() + COUNTED_WITHIN_MS;
@@ -116,7 +116,7 @@ export class ClusterStreams {
     return reading;
   }
 
-  /** Empty: each word was counted up to what it comes to, one by one. */
+  /** Describes how the output differs from the expected counts. Returns "" if it matches. */
   #difference(wanted: ReadonlyMap<string, number>): string {
     const { isCached, isExactlyOnce } = this.#draw;
     const last = new Map<string, number>();
@@ -126,7 +126,7 @@ export class ClusterStreams {
       const isNext = isCached ? Number(count) > before : Number(count) === before + 1;
       this.#stage.verdict.hold(
         isNext || !isExactlyOnce,
-        "each word counts once",
+        "each word is counted once",
         () => `${told} after ${before}`,
       );
       last.set(word, Number(count));
@@ -155,7 +155,7 @@ export class ClusterStreams {
       .join(", ");
   }
 
-  // ------------------------------------------------------------ what it works on
+  // Input
 
   #makeTopics(): void {
     const { nodeCount, mustHappen } = this.#stage;
@@ -174,11 +174,11 @@ export class ClusterStreams {
       areMade =
         outcome.ok && outcome.value.topics.every(({ errorCode }) => errorCode === ErrorCode.NONE);
     });
-    mustHappen("a calm cluster makes topics", () => areMade, TOPICS_WITHIN_MS);
+    mustHappen("a healthy cluster creates topics", () => areMade, TOPICS_WITHIN_MS);
     life.end();
   }
 
-  /** Whether a word whose end is not known was written, the log tells. */
+  /** Delivery results are ignored, because the expected counts come from the input topic itself. */
   #feed({ cluster, life, prng }: ClusterClient): void {
     const producer = new Producer(cluster, { lingerMs: 1, attemptsMax: 1_000 });
     const { words, wordMs, partitions } = this.#draw;
@@ -206,13 +206,13 @@ export class ClusterStreams {
   }
 }
 
-// Reads a topic as everybody sees it who reads what is committed, from its beginning to where it ends now.
+// Reads all committed records of a topic, up to its current end.
 
 const MAX_WAIT_MS = 50;
 const AGAIN_MS = 50;
 
 class WordReading {
-  /** By partition, in the order of the log. */
+  /** Values by partition, in log order. */
   readonly texts: string[][] = [];
   readonly #client: TransactionalClient;
   readonly #topic: string;
@@ -226,7 +226,7 @@ class WordReading {
     this.#learn();
   }
 
-  /** All that was there has been read, with nothing left open. */
+  /** True once every partition is read up to its high watermark. */
   get isWhole(): boolean {
     return this.#left === 0;
   }

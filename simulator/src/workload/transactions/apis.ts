@@ -1,4 +1,5 @@
-// What a transactional producer says to whom: the requests of both protocols, in versions that have their meaning.
+// The requests of a transactional producer, at the versions that select the old or the new
+// protocol.
 
 import type { Outcome } from "../../../../protocol/src/base/outcome.ts";
 import { failure, success } from "../../../../protocol/src/base/outcome.ts";
@@ -31,7 +32,7 @@ export const commitOffsets = { old: firstApis.commitOffsets, new: bumpingApis.co
 const findApi = { request: FindCoordinatorRequest, response: FindCoordinatorResponse };
 const TRANSACTION = 1;
 
-/** The node that coordinates a transactional id. */
+/** Looks up the coordinator of a transactional id. */
 export function findCoordinator(
   cluster: Cluster,
   transactionalId: string,

@@ -1,4 +1,5 @@
-// A client process that uses transactions, as both worlds have them.
+// The client process that transactional workloads run in. Single-node and cluster worlds both
+// provide one.
 
 import type { Prng } from "../../../../src/base/prng.ts";
 import type { Cluster } from "../../../../clients/node/src/cluster.ts";
@@ -10,6 +11,6 @@ export type TransactionalClient = {
   readonly prng: Prng;
   readonly verdict: Verdict;
   nowMs(): number;
-  /** Runs it unless the process is gone by then. */
+  /** Runs the callback after the delay, unless the process has ended. */
   after(delayMs: number, run: () => void): void;
 };

@@ -1,4 +1,4 @@
-// Reads a partition as a consumer with read_committed does, one fetch after another.
+// Reads a partition with read_committed, one fetch at a time.
 
 import { ErrorCode } from "../../../../protocol/src/kafka/error-codes.ts";
 import { FetchRequest, FetchResponse } from "../../../../protocol/src/kafka/messages/01-fetch.ts";
@@ -23,7 +23,7 @@ export type Chunk = {
   readonly nextOffset: number;
   readonly lastStableOffset: number;
   readonly highWatermark: number;
-  /** Of the leader that answered. */
+  /** Epoch of the leader that responded. */
   readonly leaderEpoch: number;
 };
 
@@ -40,7 +40,7 @@ export class CommittedReader {
     this.maxWaitMs = maxWaitMs;
   }
 
-  /** undefined: there was no answer, or none of use. */
+  /** Calls `done` with undefined if the fetch failed. */
   read({ topic, index, offset }: Place, done: (chunk: Chunk | undefined) => void): void {
     const { cluster, verdict } = this.client;
     const info = cluster.topic(topic);
@@ -65,7 +65,7 @@ export class CommittedReader {
       const read = committedRecords(bytes ?? new Uint8Array(0), offset, abortedTransactions ?? []);
       verdict.hold(
         lastStableOffset <= highWatermark,
-        "the last stable offset is not behind the high watermark",
+        "the last stable offset is not above the high watermark",
         () => `${topic}-${index}: ${lastStableOffset}, and ${highWatermark}`,
       );
       done({ ...read, lastStableOffset, highWatermark, leaderEpoch });
@@ -75,8 +75,8 @@ export class CommittedReader {
   }
 }
 
-// What a consumer with read_committed makes of a fetch: the batches of aborted transactions are left out by the list
-// that came with them. Made anew here, so that a fault of the client's is not mistaken for one of the broker's.
+// Aborted batches are filtered out using the list in the response. This deliberately duplicates the
+// client's logic, so that a client bug isn't blamed on the broker.
 
 type AbortedTransaction = { readonly producerId: number; readonly firstOffset: number };
 
@@ -119,7 +119,7 @@ export function committedRecords(
 
 const ABORT = 0;
 
-/** The key of a marker's only record is its version and its type. */
+/** A marker's record key holds its version and its type. */
 function isAbort(bytes: Uint8Array, at: number): boolean {
   for (const { key } of recordsOf(bytes, at)) {
     if (key !== null && key.byteLength === 4) return (key[2]! << 8) + key[3]! === ABORT;

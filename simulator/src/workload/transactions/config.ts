@@ -1,32 +1,32 @@
-// How a world uses transactions, drawn from its seed.
+// Draws a world's transactional workload from the seed.
 
 import type { Prng } from "../../../../src/base/prng.ts";
 import type { TransactionProtocol } from "./producer.ts";
 
 export type TransactionDraw = {
-  /** `asTold`: what the cluster has at the beginning of each transaction. */
+  /** `asTold` follows the cluster's `transaction.version` at the start of each transaction. */
   readonly protocol: TransactionProtocol | "asTold";
-  /** Mean time between two changes of `transaction.version`; 0: it stays. */
+  /** Mean time between changes of `transaction.version`. 0 means never. */
   readonly versionMs: number;
   readonly partitions: number;
-  /** Who move money, and who copy what was moved. */
+  /** Number of clients that transfer money, and of clients that copy the transfers. */
   readonly movers: number;
   readonly copiers: number;
   readonly timeoutMs: number;
   readonly attemptsMax: number;
-  /** Mean time between two transactions of a process. */
+  /** Mean time between a process's transactions. */
   readonly pauseMs: number;
   readonly abortPerMille: number;
-  /** Neither committed nor aborted: the coordinator has to. */
+  /** Transactions per thousand that are left open for the coordinator to abort. */
   readonly abandonPerMille: number;
   readonly latePerMille: number;
-  /** Mean time until another process takes the place of one; 0: never. */
+  /** Mean time until a process is replaced and becomes a zombie. 0 means never. */
   readonly zombieMs: number;
   readonly isCompacted: boolean;
 };
 
 export function drawTransactions(prng: Prng): TransactionDraw {
-  // One world in four changes the protocol as it goes on.
+  // One world in four switches protocols while it runs.
   const changes = prng.stream("transaction.version");
   const versionMs = changes.below(4) === 0 ? changes.pick([300, 3_000]) : 0;
   const draw = drawWork(prng);
@@ -51,17 +51,19 @@ function drawWork(prng: Prng): TransactionDraw {
   };
 }
 
-/** One world in three has any. */
+/** One world in three has transactions. */
 export function drawTransactionsOrNone(prng: Prng): TransactionDraw | undefined {
   return prng.below(3) === 0 ? drawTransactions(prng) : undefined;
 }
 
-/** The coordinator's own rhythms, quick enough that each is met within a few seconds. */
+/**
+ * Returns broker settings with intervals short enough that each timer fires within a few seconds.
+ */
 export function drawTransactionBroker(prng: Prng): Record<string, string> {
   return {
     "transaction.state.log.num.partitions": String(prng.pick([1, 1, 3])),
     "transaction.abort.timed.out.transaction.cleanup.interval.ms": String(prng.pick([100, 1_000])),
-    // Every record has a key of its own: with a map of a few dozen keys a pass would hardly get any further.
+    // Every record has a unique key, so a small key map would barely let compaction progress.
     "log.cleaner.dedupe.buffer.size": "1000000",
   };
 }

@@ -1,5 +1,5 @@
-// Who copies one topic into another, record by record: reads what is committed, and writes copies and how far it has
-// read in one transaction. Whoever takes its place goes on from there, and so each record has one copy.
+// Copies one topic to another exactly once. Each transaction writes copies of committed records and
+// commits the input offset. A replacement process resumes from that offset.
 
 import type { Cluster } from "../../../../clients/node/src/cluster.ts";
 import { CoordinatorLink } from "../../../../clients/node/src/group/coordinator-link.ts";
@@ -31,9 +31,9 @@ type CopyingSettings = {
 };
 
 export class Copying {
-  /** It makes no mistakes any more, and goes on to the end. */
+  /** Stops deliberate aborts and replacements, so that copying can finish. */
   quiet = false;
-  /** All is copied: whoever is at work brings that to an end, and nobody begins anything new. */
+  /** Set once everything is copied. Open transactions finish, and no new ones start. */
   isOver = false;
   readonly client: TransactionalClient;
   readonly ledger: Ledger;
@@ -58,12 +58,12 @@ export class Copying {
     if (draw.zombieMs > 0) this.sometimes(draw.zombieMs);
   }
 
-  /** Processes that are in a transaction, or have yet to get the epoch for their next one. */
+  /** Number of processes that are in a transaction or waiting for a new epoch. */
   get underWay(): number {
     return this.working.size;
   }
 
-  /** How far the newest process knows that it has come, by partition. */
+  /** Committed input offsets by partition, as known to the newest process. */
   get positions(): ReadonlyMap<number, number> {
     return this.newest?.positions ?? new Map();
   }
@@ -123,7 +123,7 @@ class CopyingProcess {
     });
   }
 
-  /** Whoever was replaced gives up. */
+  /** Starts over, unless this process has been replaced. */
   private again(): void {
     const { whole } = this;
     if (whole.isNewest(this)) whole.client.after(AGAIN_MS, () => this.begin());
@@ -191,7 +191,7 @@ class CopyingProcess {
   }
 }
 
-// How far a group has read a partition, asked in the way that waits for open transactions (KIP-447).
+// Offsets are fetched with `requireStable`, which waits for open transactions (KIP-447).
 
 const fetchApi = { request: OffsetFetchRequest, response: OffsetFetchResponse };
 const BATCHED_FROM_VERSION = 8;
@@ -203,7 +203,10 @@ type GroupPlace = {
   readonly index: number;
 };
 
-/** -1: nobody has committed one; undefined: not told, or not decided yet. */
+/**
+ * Calls `done` with -1 if no offset is committed, or undefined if the request failed or the offset
+ * isn't stable yet.
+ */
 function stableOffset(
   cluster: Cluster,
   link: CoordinatorLink,

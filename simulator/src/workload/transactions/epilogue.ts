@@ -1,5 +1,5 @@
-// What is asked of transactions once nothing is broken any more: each comes to an end within a bound, whoever began it;
-// nothing is torn; and when the nodes start again, what they tell of transactions is the same.
+// Final checks on transactions after the faults have stopped. Every transaction must end within a
+// time limit and be atomic. Coordinators must describe the same states after a restart.
 
 import { ErrorCode } from "../../../../protocol/src/kafka/error-codes.ts";
 import {
@@ -13,25 +13,25 @@ import type { TransactionWork } from "./workload.ts";
 import type { TransactionalClient } from "./client.ts";
 import type { Watching } from "./watcher.ts";
 
-/** Beside its own timeout, until the last of its markers is written. */
+/** Time for writing a transaction's markers, on top of its timeout. */
 const ENDED_WITHIN_MS = 10_000;
 const READ_WITHIN_MS = 20_000;
 const COPIED_WITHIN_MS = 60_000;
 const TOLD_WITHIN_MS = 30_000;
 const AT_REST_WITHIN_MS = 30_000;
 
-/** What the world lends. */
+/** The parts of the world that these checks need. */
 export type TransactionStage = {
   readonly verdict: Verdict;
   newClient(): TransactionalClient;
-  /** `instead`: how things are when it has not. */
+  /** `instead` describes the actual state for the failure message. */
   mustHappen(
     what: string,
     condition: () => boolean,
     withinMs: number,
     instead?: () => string,
   ): void;
-  /** All nodes at once. */
+  /** Restarts all nodes at once. */
   restart(): void;
 };
 
@@ -39,14 +39,15 @@ export function transactionEpilogue(work: TransactionWork, stage: TransactionSta
   const { verdict } = stage;
   const reader = readToTheEnd(stage, work);
   const isCopied = (): boolean => reader.isWhole && work.isCopied(reader);
-  stage.mustHappen("all that was committed is copied", isCopied, COPIED_WITHIN_MS, () => {
+  stage.mustHappen("every committed record is copied", isCopied, COPIED_WITHIN_MS, () => {
     return `${work.copied}; ${reader.delay}`;
   });
-  // A change that is durable and not yet answered is told by nobody before a restart, and by all after it.
+  // Wait for pending requests. A change that is durable but not yet acknowledged would be visible
+  // only after the restart.
   work.end();
   const isAtRest = (): boolean => work.isAtRest;
-  stage.mustHappen("every copier comes to rest", isAtRest, AT_REST_WITHIN_MS);
-  // The last copies may have been committed since the reader looked.
+  stage.mustHappen("every copier stops", isAtRest, AT_REST_WITHIN_MS);
+  // More copies may have been committed since the first read.
   const last = readToTheEnd(stage, work);
   if (verdict.violation !== undefined) return;
   work.check(verdict, last);
@@ -55,7 +56,7 @@ export function transactionEpilogue(work: TransactionWork, stage: TransactionSta
   const after = portraitsOf(stage, work);
   for (const [transactionalId, portrait] of before) {
     const [was, is] = [JSON.stringify(portrait), JSON.stringify(after.get(transactionalId))];
-    verdict.hold(was === is, "what a coordinator replays is what it had", () => {
+    verdict.hold(was === is, "a transaction's state is unchanged after a restart", () => {
       return `${was}\n  is now ${is}`;
     });
   }
@@ -82,8 +83,7 @@ function portraitsOf(
   return portraits.latest;
 }
 
-// All that the nodes tell of their transactions. Two of these, from before and after a restart, must be the same: what
-// is replayed is what was alive.
+// Snapshots of each transaction's state, for comparison across a restart.
 
 const describeApi = {
   request: DescribeTransactionsRequest,
@@ -94,7 +94,7 @@ const underWay = /^(Ongoing|Prepare)/;
 
 type Portrait = Infer<typeof DescribeTransactionsResponse>["transactionStates"][number];
 
-/** Of each transactional id, asked until it is told and nothing is under way. */
+/** Describes each transactional id, retrying until it has no transaction in progress. */
 class TransactionPortraits {
   readonly latest = new Map<string, Portrait>();
   taken = 0;

@@ -1,4 +1,4 @@
-// Transactions in a world of several nodes: clients that each begin at a node of their own use them while nodes fail.
+// Runs the transactional workload in a cluster world. Its clients bootstrap from different nodes.
 
 import { ErrorCode } from "../../../../protocol/src/kafka/error-codes.ts";
 import {
@@ -19,7 +19,7 @@ const TOPICS_WITHIN_MS = 60_000;
 const AGAIN_MS = 100;
 const metadataApi = { request: MetadataRequest, response: MetadataResponse };
 
-/** What the world lends. */
+/** The parts of the world that this workload needs. */
 export type ClusterStage = Omit<TransactionStage, "newClient"> & {
   readonly nodeCount: number;
   nowMs(): number;
@@ -48,9 +48,9 @@ export class ClusterTransactions {
     const { stage, working } = this;
     if (stage.verdict.violation !== undefined) return;
     const isOver = (): boolean => working.every(({ underWay }) => underWay === 0);
-    stage.mustHappen("every transaction is answered", isOver, TOPICS_WITHIN_MS);
-    // Readers are shown nothing that too few have, and would take that for the end.
-    stage.mustHappen("all that transactions write to is in sync", this.inSync(), TOPICS_WITHIN_MS);
+    stage.mustHappen("every transaction gets a result", isOver, TOPICS_WITHIN_MS);
+    // Under-replicated records are invisible, so a reader would stop short of the real end.
+    stage.mustHappen("all replicas of transactional topics are in sync", this.inSync(), TOPICS_WITHIN_MS);
     transactionEpilogue(this.work, { ...stage, newClient: () => this.newClient() });
   }
 
@@ -85,7 +85,7 @@ export class ClusterTransactions {
       areMade =
         outcome.ok && outcome.value.topics.every(({ errorCode }) => errorCode === ErrorCode.NONE);
     });
-    stage.mustHappen("a calm cluster makes topics", () => areMade, TOPICS_WITHIN_MS);
+    stage.mustHappen("a healthy cluster creates topics", () => areMade, TOPICS_WITHIN_MS);
     life.end();
   }
 

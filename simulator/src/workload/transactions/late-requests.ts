@@ -1,5 +1,5 @@
-// Requests that the network holds back: each arrives only when its producer has ended some more transactions, beside
-// the one that was sent in its place, or for the first time.
+// Simulates requests that the network delays until their producer has finished several more
+// transactions.
 
 import type { Prng } from "../../../../src/base/prng.ts";
 
@@ -20,7 +20,10 @@ export class LateRequests {
     this.perMille = perMille;
   }
 
-  /** `again`: it arrives now and once more; `late`: it is taken for lost. */
+  /**
+   * `again`: the request arrives now, and a duplicate arrives later. `late`: it arrives only later,
+   * and the sender times out.
+   */
   draw(): Lateness {
     if (this.prng.below(1_000) >= this.perMille) return "none";
     return this.prng.chance(0.5) ? "again" : "late";
@@ -30,7 +33,7 @@ export class LateRequests {
     this.held.push({ left: this.prng.between(1, TRANSACTIONS_MAX), send });
   }
 
-  /** To be called somewhere in the midst of each transaction. */
+  /** Call once during each transaction. Sends the requests that are due. */
   passTransaction(): void {
     const due: Held[] = [];
     for (const each of this.held) {

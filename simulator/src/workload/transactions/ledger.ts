@@ -1,10 +1,10 @@
-// What clients did in transactions and what they were told: who wrote what, and whether it was committed. The
-// checkers (checkers/transactions.ts) hold it against what readers are shown.
+// Records each transaction's writes and outcome. checkers/transactions.ts compares them with the
+// records that readers see.
 
-/** `unknown`: it was asked to commit, and nobody was told what came of it. */
+/** `unknown`: a commit was requested, but no result arrived. */
 export type Fate = "open" | "committed" | "aborted" | "unknown";
 
-/** One record; its text says which transaction it is of, the how-manieth there, and what it moves. */
+/** A written record. Its text holds the transaction id, the record's index and the amount. */
 export type Written = {
   readonly topic: string;
   readonly index: number;
@@ -15,7 +15,7 @@ export class Transaction {
   readonly id: number;
   readonly transactionalId: string;
   readonly written: Written[] = [];
-  /** Infinity: nobody has. */
+  /** Infinity if no commit was requested. */
   commitAskedAtMs = Infinity;
   private told: "committed" | "aborted" | undefined;
 
@@ -24,7 +24,10 @@ export class Transaction {
     this.transactionalId = transactionalId;
   }
 
-  /** A record that moves this much money; `of`: the one that it is a copy of. */
+  /**
+   * Adds a record that transfers `amount`, and returns its text. `of` is the original's text if
+   * this is a copy.
+   */
   write(topic: string, index: number, amount: number, of?: string): string {
     const number = this.written.length;
     const text = `${this.id}.${number} ${amount}${of === undefined ? "" : ` of ${of}`}`;
@@ -36,7 +39,10 @@ export class Transaction {
     this.told = fate;
   }
 
-  /** What nobody has asked to commit is never committed, whatever becomes of its client. */
+  /**
+   * A transaction stays `open` until a commit is requested. Without that request it can never
+   * commit.
+   */
   get fate(): Fate {
     if (this.told !== undefined) return this.told;
     return this.commitAskedAtMs === Infinity ? "open" : "unknown";
@@ -60,7 +66,7 @@ export class Ledger {
 export type Text = {
   readonly transaction: number;
   readonly amount: number;
-  /** What it is a copy of. */
+  /** Text of the original, if this record is a copy. */
   readonly of: string | undefined;
 };
 

@@ -1,6 +1,5 @@
-// A transactional producer that says what it is told to say, one transaction after another. It speaks the protocol
-// itself, so that it can do what no good client does: go on after another has taken its place, and have requests of
-// earlier transactions arrive late.
+// A transactional producer that sends raw protocol requests. Unlike a real client, it can keep
+// running after it's fenced, and can have requests from earlier transactions arrive late.
 
 import type { Outcome } from "../../../../protocol/src/base/outcome.ts";
 import type { ApiPair } from "../../../../clients/node/src/connection.ts";
@@ -14,7 +13,10 @@ import type { LateRequests } from "./late-requests.ts";
 import { OldCoordinator } from "./zombie-coordinator.ts";
 import type { TransactionalClient } from "./client.ts";
 
-/** `old`: partitions are added before they are written to, and an epoch lasts for many transactions. */
+/**
+ * In the `old` protocol, partitions are added explicitly before writing, and one epoch covers many
+ * transactions.
+ */
 export type TransactionProtocol = "old" | "new";
 
 export type ProducerSettings = {
@@ -24,7 +26,10 @@ export type ProducerSettings = {
   readonly attemptsMax: number;
 };
 
-/** `code`: what the last answer said; undefined: there was none. `isOpen`: an earlier attempt may have been carried out. */
+/**
+ * `code` is the last response's error code, or undefined without a response. `isOpen` is true if an
+ * earlier attempt may have succeeded.
+ */
 type Answer = { readonly code: number | undefined; readonly isOpen: boolean };
 
 export type Told = "done" | "refused" | "unknown";
@@ -32,14 +37,14 @@ export type Told = "done" | "refused" | "unknown";
 const PRODUCE_TIMEOUT_MS = 5_000;
 
 export class TransactionalProducer {
-  /** It has to ask for a new epoch before it goes on. */
+  /** True if the producer needs a new epoch before its next transaction. */
   mustRenew = false;
   private readonly client: TransactionalClient;
   private readonly settings: ProducerSettings;
   private readonly late: LateRequests;
   private readonly lateSlot: number;
   private readonly oldCoordinator: OldCoordinator;
-  /** Of the transaction that is under way. */
+  /** Protocol of the current transaction. */
   private protocol: TransactionProtocol = "new";
   private identity = { producerId: -1, producerEpoch: -1 };
   private readonly sequences = new Map<string, number>();
@@ -55,7 +60,10 @@ export class TransactionalProducer {
     this.oldCoordinator = new OldCoordinator(client, late.perMille);
   }
 
-  /** Ends whatever its predecessors have left open. `anew`: as a process that knows nothing. */
+  /**
+   * Gets a new epoch, which ends any transaction left open. `fresh` starts without a producer id,
+   * like a new process.
+   */
   begin(how: "anew" | "renewed", done: (isDone: boolean) => void): void {
     const { transactionalId, timeoutMs: transactionTimeoutMs } = this.settings;
     const known = how === "renewed" ? this.identity : { producerId: -1, producerEpoch: -1 };
@@ -79,7 +87,7 @@ export class TransactionalProducer {
     );
   }
 
-  /** Between two transactions, as clients do. */
+  /** Like real clients, switches protocols only between transactions. */
   private chooseProtocol(): void {
     const { protocol } = this.settings;
     const isNew = this.client.cluster.featureLevel(TRANSACTION_VERSION) >= 2;
@@ -91,7 +99,7 @@ export class TransactionalProducer {
     this.sequences.clear();
   }
 
-  /** All of them in one batch. One at a time for each partition. */
+  /** Writes the texts as one batch. At most one write per partition may be in flight. */
   write(topic: string, index: number, texts: readonly string[], done: (told: Told) => void): void {
     const { protocol } = this;
     const { transactionalId } = this.settings;
@@ -108,7 +116,7 @@ export class TransactionalProducer {
     const timestampMs = this.client.cluster.ports.clock.wallMs();
     const drafts = texts.map((text) => {
       const value = new TextEncoder().encode(text);
-      // A key of its own each: compaction leaves all of them.
+      // Unique keys keep compaction from removing any record.
       return { key: value, value, timestampMs };
     });
     const { producerId } = this.identity;
@@ -161,7 +169,7 @@ export class TransactionalProducer {
     );
   }
 
-  /** The group has read up to there, if the transaction is committed. */
+  /** Commits a group's offset as part of the transaction. */
   commitOffset(
     { groupId, topic, index, offset }: apis.OffsetInGroup,
     done: (told: Told) => void,
@@ -208,7 +216,7 @@ export class TransactionalProducer {
     );
   }
 
-  /** `refused`: this request has changed nothing, nor has any attempt at it. */
+  /** `refused` means that no attempt of this request took effect. */
   end(isCommit: boolean, done: (told: Told) => void): void {
     const { protocol } = this;
     const { transactionalId } = this.settings;
@@ -227,14 +235,15 @@ export class TransactionalProducer {
       (answer) => {
         this.added.clear();
         this.chooseProtocol();
-        // Markers of this epoch are still on their way, and would end what is written without asking the coordinator.
+        // This epoch's markers may still be in flight. They would end a new-protocol transaction,
+        // which writes without contacting the coordinator first.
         if (protocol === "old" && this.protocol === "new") this.mustRenew = true;
         done(this.heed(answer));
       },
     );
   }
 
-  // ------------------------------------------------------------ asking
+  // Requests
 
   private heed({ code, isOpen }: Answer): Told {
     if (code === ErrorCode.NONE || code === ErrorCode.DUPLICATE_SEQUENCE_NUMBER) return "done";
@@ -242,7 +251,7 @@ export class TransactionalProducer {
     return code === undefined || isRetriable(code) || isOpen ? "unknown" : "refused";
   }
 
-  /** Again and again, until there is an answer that will be the same the next time. */
+  /** Retries until the response isn't retriable or the attempts run out. */
   private insist(ask: (hear: (code?: number) => void) => void, done: (answer: Answer) => void) {
     const { cluster } = this.client;
     let attempts = 0;
@@ -295,7 +304,7 @@ export class TransactionalProducer {
     );
   }
 
-  /** With the old protocol only a new epoch tells what comes late from what is meant. */
+  /** In the old protocol, only a new epoch distinguishes a late request from a current one. */
   private send<T>(
     send: (answered: (outcome: Outcome<T>) => void, isLate: boolean) => void,
     lateness: "often" | "never",

@@ -1,4 +1,4 @@
-// The topics that transactions write to: what is acknowledged there is on disk.
+// The topics that transactions write to. They sync before acknowledging.
 
 import type { TransactionDraw } from "./config.ts";
 

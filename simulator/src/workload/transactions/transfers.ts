@@ -1,5 +1,6 @@
-// Who moves money: each transaction takes some from one partition and puts it into others. Some are aborted, some left
-// open for the coordinator to end; and now and then another process takes this one's place while it goes on.
+// Transfers money between partitions, one transfer per transaction. Some transactions abort, and
+// some are left open for the coordinator. A process is sometimes replaced and keeps running as a
+// zombie.
 
 import type { Ledger, Transaction } from "./ledger.ts";
 import { LateRequests } from "./late-requests.ts";
@@ -13,7 +14,7 @@ const RESTART_MS = 100;
 const AMOUNT_MAX = 100;
 
 export class Transferring {
-  /** It begins nothing new. */
+  /** Stops new transactions from starting. */
   quiet = false;
   readonly late: LateRequests;
   readonly client: TransactionalClient;
@@ -38,7 +39,7 @@ export class Transferring {
     if (draw.zombieMs > 0) this.sometimes(draw.zombieMs, () => this.replace());
   }
 
-  /** Processes that wait for an answer. */
+  /** Number of processes that are waiting for a response. */
   get underWay(): number {
     return this.working.size;
   }
@@ -51,7 +52,7 @@ export class Transferring {
     });
   }
 
-  /** The one before does not know. */
+  /** Starts a new process without stopping the previous one. */
   private replace(): void {
     const process = new Process(this);
     this.processes.push(process);
@@ -62,7 +63,10 @@ export class Transferring {
     return this.processes.at(-1) === process;
   }
 
-  /** One has a new epoch: whoever had one before it asked is out. */
+  /**
+   * Called when `taker` gets a new epoch. Every process that had an epoch before the request is now
+   * fenced.
+   */
   took(taker: Process, askedAtMs: number): void {
     for (const each of this.processes) if (each !== taker) each.outAfter(askedAtMs);
   }
@@ -76,9 +80,9 @@ export class Transferring {
 class Process {
   private readonly whole: Transferring;
   private readonly producer: TransactionalProducer;
-  /** Since when it has had its epoch. */
+  /** Time when the process got its epoch. */
   private sinceMs = Infinity;
-  /** Since when another is known to have taken its place. */
+  /** Time from which the process is known to be fenced. */
   private outAtMs = Infinity;
 
   constructor(whole: Transferring) {
@@ -157,7 +161,7 @@ class Process {
   private goOn(isEnded: boolean): void {
     const { whole, producer } = this;
     whole.works(this, false);
-    // Whoever has not ended a transaction must not begin another in the same epoch.
+    // After an unfinished transaction, the next one needs a new epoch.
     if (isEnded && !producer.mustRenew) this.pause();
     else if (whole.isNewest(this)) this.begin(isEnded ? "renewed" : "anew");
   }
@@ -165,7 +169,7 @@ class Process {
   private checkFenced({ commitAskedAtMs, id }: Transaction, isCommitted: boolean): void {
     const { client, transactionalId } = this.whole;
     const isZombie = isCommitted && commitAskedAtMs > this.outAtMs;
-    client.verdict.hold(!isZombie, "a producer whose place was taken commits nothing", () => {
+    client.verdict.hold(!isZombie, "a fenced producer commits nothing", () => {
       return `transaction ${id} of ${transactionalId}`;
     });
   }

@@ -1,5 +1,5 @@
-// A reader that follows a topic with read_committed from its beginning, checks what it is shown at once, and keeps
-// it, so that it can be held against what all others are shown.
+// Follows partitions from the beginning with read_committed. It checks each record on arrival, and
+// keeps it for comparison with other readers.
 
 import type { ShownRecord } from "../../checkers/transactions.ts";
 import { checkShown } from "../../checkers/transactions.ts";
@@ -15,15 +15,15 @@ type Reading = {
   readonly from: number;
   to: number;
   readonly records: ShownRecord[];
-  /** As last told, and by the leader of which epoch. */
+  /** Values from the most recent response. */
   lastStableOffset: number;
   leaderEpoch: number;
-  /** The highest that was told. */
+  /** Highest value in any response. */
   highWatermark: number;
 };
 
 export class Watching {
-  /** Of each partition, as far as it has been read. */
+  /** Progress and records of each partition. */
   readonly shown: readonly Reading[];
   private readonly client: TransactionalClient;
   private readonly ledger: Ledger;
@@ -43,14 +43,14 @@ export class Watching {
     }
   }
 
-  /** Every partition has been read to its end, and no transaction is open in it. */
+  /** True if every partition is read to its end and has no open transaction. */
   get isWhole(): boolean {
     return this.shown.every(({ to, lastStableOffset, highWatermark }) => {
       return highWatermark >= 0 && lastStableOffset >= highWatermark && to >= highWatermark;
     });
   }
 
-  /** The first that is not. */
+  /** Describes the first partition that isn't fully read. */
   get delay(): string {
     const late = this.shown.find(({ to, lastStableOffset, highWatermark }) => {
       return lastStableOffset < highWatermark || to < highWatermark || highWatermark < 0;
@@ -70,10 +70,10 @@ export class Watching {
         reading.records.push(record);
       }
       const { lastStableOffset, highWatermark, nextOffset, leaderEpoch } = chunk;
-      // A new leader may not know yet how much is committed.
+      // A new leader may not know the committed offset yet.
       client.verdict.hold(
         lastStableOffset >= reading.lastStableOffset || leaderEpoch > reading.leaderEpoch,
-        "the last stable offset never goes back under one leader",
+        "the last stable offset never decreases under one leader",
         () => `${topic}-${index}: from ${reading.lastStableOffset} to ${lastStableOffset}`,
       );
       reading.lastStableOffset = lastStableOffset;

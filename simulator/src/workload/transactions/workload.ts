@@ -1,4 +1,5 @@
-// All who use transactions in a world, what they did, and what becomes of it once nothing is broken any more.
+// A world's transactional workload: its clients, their ledger, and the final checks on their
+// results.
 
 import {
   UpdateFeaturesRequest,
@@ -38,7 +39,7 @@ export class TransactionWork {
     this.draw = draw;
   }
 
-  /** Each may be begun again by another client when the one that had it is gone. */
+  /** Returns one job per client. If the client dies, a new one runs the same job. */
   jobs(): TransactionJob[] {
     const { draw, ledger } = this;
     const moving = Array.from({ length: draw.movers }, (_, at): TransactionJob => {
@@ -74,31 +75,31 @@ export class TransactionWork {
     return transactionalId;
   }
 
-  /** How far each has come. */
+  /** Describes each copier's progress. */
   get copied(): string {
     return [...this.copiers.values()]
       .map(({ positions, settings }) => `${settings.transactionalId} ${[...positions].join(" ")}`)
       .join(", ");
   }
 
-  /** Whether all that this reader was shown has been copied. */
+  /** True if every record that this reader saw has been copied. */
   isCopied({ shown }: Watching): boolean {
     const ends = shown.filter(({ topic }) => topic === MONEY_TOPIC);
     const copied = new Map([...this.copiers.values()].flatMap(({ positions }) => [...positions]));
     return this.copiers.size === 0 || ends.every(({ to, index }) => copied.get(index) === to);
   }
 
-  /** Nobody begins a transaction any more. */
+  /** Stops the copiers from starting new transactions. */
   end(): void {
     for (const copier of this.copiers.values()) copier.isOver = true;
   }
 
-  /** Nobody waits for a coordinator. */
+  /** True if no copier is waiting for a coordinator. */
   get isAtRest(): boolean {
     return [...this.copiers.values()].every(({ underWay }) => underWay === 0);
   }
 
-  /** `last`: a reader that has read everything there is. */
+  /** The reader must have read every partition to its end. */
   check(verdict: Verdict, { shown }: Watching): void {
     checkTransactions(verdict, this.ledger.transactions, shown);
     checkMoney(verdict, MONEY_TOPIC, shown);
@@ -111,7 +112,7 @@ export class TransactionWork {
     }
   }
 
-  /** What was done, in a few words. */
+  /** Counts of transactions by outcome, for the report. */
   get summary(): string {
     const fates = (["committed", "aborted", "open", "unknown"] as const).map((fate) => {
       return `${this.ledger.count(fate)} ${fate}`;
@@ -120,7 +121,7 @@ export class TransactionWork {
   }
 }
 
-// Who raises and lowers `transaction.version` while others use transactions.
+// Raises and lowers `transaction.version` while other clients run transactions.
 
 const api = { request: UpdateFeaturesRequest, response: UpdateFeaturesResponse };
 const UPGRADE = 1;
@@ -128,7 +129,7 @@ const SAFE_DOWNGRADE = 2;
 
 class ChangingVersion {
   quiet = false;
-  /** Nobody waits for its answers. */
+  /** The world doesn't wait for its requests. */
   readonly underWay = 0;
   private readonly client: TransactionalClient;
   private readonly meanMs: number;
@@ -146,7 +147,10 @@ class ChangingVersion {
     });
   }
 
-  /** What is a rise and what is not only the controller knows: the wrong one of the two is refused. */
+  /**
+   * Only the controller knows the current level, so try both an upgrade and a downgrade. One of
+   * them is rejected.
+   */
   private change(maxVersionLevel: number): void {
     const ask = (upgradeType: number, done: () => void): void => {
       const featureUpdates = [{ feature: TRANSACTION_VERSION, maxVersionLevel, upgradeType }];

@@ -1,5 +1,5 @@
-// A coordinator that has stood still while another took its place, and goes on to end transactions that are not its own
-// any more. Its markers are sent as a coordinator of Kafka sends them; no partition may take one.
+// Imitates a coordinator that was replaced during a pause and still tries to end transactions. It
+// sends WriteTxnMarkers like a Kafka coordinator, and every partition must reject them.
 
 import type { Prng } from "../../../../src/base/prng.ts";
 import { ErrorCode } from "../../../../protocol/src/kafka/error-codes.ts";
@@ -29,7 +29,7 @@ export class OldCoordinator {
     this.perMille = perMille;
   }
 
-  /** `producerId` has a transaction open there. */
+  /** `producerId` must have an open transaction in the partition. */
   sometimesEnd(producerId: number, { leaderId, topic, index }: Place): void {
     if (this.prng.below(1_000) >= this.perMille) return;
     const { cluster } = this.client;
@@ -37,9 +37,10 @@ export class OldCoordinator {
     cluster.callBroker(leaderId, describe, { topics }, (outcome) => {
       const found = outcome.ok ? outcome.value.topics[0]?.partitions[0]?.activeProducers : [];
       const producer = found?.find((each) => each.producerId === producerId);
-      // While it is open, the marker of the one before it is known to all in sync: whoever leads next knows that epoch.
+      // While the transaction is open, all in-sync replicas have the previous marker, so any future
+      // leader knows its coordinator epoch.
       const isOpen = producer !== undefined && producer.currentTxnStartOffset >= 0;
-      // The first coordinator there was has none before it, and an unknown one may be the first.
+      // Skip if the coordinator is the first one or unknown, because there may be no older epoch.
       if (!isOpen || producer.coordinatorEpoch < 1) return;
       const { producerEpoch } = producer;
       const coordinatorEpoch = producer.coordinatorEpoch - 1;
@@ -49,7 +50,7 @@ export class OldCoordinator {
         const written = answer.ok ? answer.value.markers[0]?.topics[0]?.partitions[0] : undefined;
         this.client.verdict.hold(
           written?.errorCode !== ErrorCode.NONE,
-          "a coordinator whose place was taken ends nothing",
+          "a replaced coordinator ends no transaction",
           () => `producer ${producerId} in ${topic}-${index}, epoch ${coordinatorEpoch}`,
         );
       });

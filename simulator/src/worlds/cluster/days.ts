@@ -1,6 +1,6 @@
-// A cluster that lives for days of virtual time: what is due once an hour or once a day comes due many times.
-// Records expire, a compacted topic keeps the latest of each key, offsets of a group that is gone are forgotten,
-// and now and then a node dies. What lies on the disks must stay within bounds, and be right.
+// Runs a cluster for days of virtual time, so that hourly and daily tasks fire many times. Records
+// expire, a topic is compacted, an inactive group's offsets expire, and a node dies every six
+// hours. Disk contents must stay correct and bounded.
 
 import { GroupOffsets } from "../../../../clients/node/src/group/group-offsets.ts";
 import { CoordinatorLink } from "../../../../clients/node/src/group/coordinator-link.ts";
@@ -23,9 +23,11 @@ const EXPIRING = "expiring";
 const COMPACTED = "compacted";
 const KEYS = 5;
 const RECORDS_AN_HOUR = 30;
-/** Two hours of retention, half an hour a segment, and what is written until somebody looks. */
+/**
+ * Covers two hours of retention, half-hour segments, and the records written before the next check.
+ */
 const EXPIRING_RECORDS_MAX = 4 * RECORDS_AN_HOUR;
-/** The latest of each key, and what has come since the last pass. */
+/** Covers each key's latest record, plus the records written since the last compaction pass. */
 const COMPACTED_RECORDS_MAX = 3 * RECORDS_AN_HOUR;
 
 const settings = {
@@ -54,9 +56,9 @@ export type Days = {
   readonly events: number;
   readonly records: number;
   readonly deaths: number;
-  /** How often the first segment of the expiring topic had gone, seen once an hour. */
+  /** Number of hours in which the expiring topic lost its first segment. */
   readonly expired: number;
-  /** How often the compacted topic had got smaller. */
+  /** Number of hours in which the compacted topic shrank. */
   readonly compacted: number;
 };
 
@@ -136,7 +138,7 @@ class LongLife {
     this.#client.admin.createTopics(all, (outcome) => {
       made = outcome.ok && outcome.value.topics.every(({ errorCode }) => errorCode === 0);
     });
-    this.#until("topics are made", () => made);
+    this.#until("topics are created", () => made);
   }
 
   #writtenBytes = 0;
@@ -169,7 +171,7 @@ class LongLife {
     this.#until("a node comes back", () => victim.state === "up");
   }
 
-  // ------------------------------------------------------------ what is there
+  // Checks
 
   #files(topic: string): readonly (readonly [string, Uint8Array])[] {
     const files = this.#world.nodes[0]!.disk.contentsOf(`/data/${topic}-0`);
@@ -188,22 +190,22 @@ class LongLife {
     const { verdict } = this.#world;
     const expiring = this.#read(EXPIRING);
     verdict.hold(expiring.length <= EXPIRING_RECORDS_MAX, "records expire", () => {
-      return `${expiring.length} are there after ${hour} h`;
+      return `${expiring.length} records remain after ${hour} h`;
     });
     const compacted = this.#read(COMPACTED);
     verdict.hold(compacted.length <= COMPACTED_RECORDS_MAX, "a topic is compacted", () => {
-      return `${compacted.length} records are there after ${hour} h`;
+      return `${compacted.length} records remain after ${hour} h`;
     });
     const latest = new Map(compacted);
     for (const [key, value] of this.#latest) {
-      verdict.hold(latest.get(key) === value, "compaction keeps the latest of each key", () => {
-        return `${key} has ${latest.get(key)}, written was ${value}`;
+      verdict.hold(latest.get(key) === value, "compaction keeps each key's latest value", () => {
+        return `${key} has ${latest.get(key)}, expected ${value}`;
       });
     }
     const living = this.#committed("living");
     verdict.hold(living, "a group that commits keeps its offsets", () => `after ${hour} h`);
     const gone = this.#committed("gone");
-    verdict.hold(!gone, "offsets of a group that is gone expire", () => `after ${hour} h`);
+    verdict.hold(!gone, "an inactive group's offsets expire", () => `after ${hour} h`);
   }
 
   #read(topic: string): (readonly [string, string])[] {
@@ -235,7 +237,7 @@ class LongLife {
     checkEqualReplicas(verdict, `${EXPIRING}-0`, disks, Infinity);
   }
 
-  // ------------------------------------------------------------ groups
+  // Groups
 
   #commit(groupId: string): void {
     const { cluster, life } = this.#world.clients.newClient(1);
@@ -261,7 +263,7 @@ class LongLife {
         else life.after(1_000, "ask again", ask);
       });
     cluster.refresh([EXPIRING], ask);
-    this.#until("a coordinator answers", () => has !== undefined);
+    this.#until("a coordinator responds", () => has !== undefined);
     life.end();
     return has === true;
   }

@@ -1,9 +1,8 @@
-// What happens in a world of several nodes, drawn from a seed and written out as plain data: which nodes
-// with which settings, what goes wrong when, and what clients ask for when. A plan can be made smaller
-// by leaving things out (shrink.ts) and kept as a file.
+// Draws the plan of a cluster world from a seed: its nodes and settings, its faults, and its
+// clients' operations. A plan is plain data, so it can be shrunk and saved (scenario.ts).
 //
-// Which kinds of faults there are at all is drawn anew for every seed: a world where everything may go
-// wrong at once seldom gets far enough to go wrong in a new way.
+// Each seed enables only some kinds of faults. A world with every fault at once rarely makes enough
+// progress to find new bugs.
 
 import { Prng } from "../../../../src/base/prng.ts";
 import { drawSecurity } from "./security.ts";
@@ -13,33 +12,36 @@ import type { TransactionDraw } from "../../workload/transactions/config.ts";
 import { drawTransactions } from "../../workload/transactions/config.ts";
 
 export const clusterFaults = [
-  "kill", // the process is killed: what it had written stays, synced or not
-  "powerCut", // what was not synced may be gone, in part or torn
-  "wipe", // comes back without its disk
-  "restart", // an orderly stop and start
-  "pause", // stands still, as by SIGSTOP, and does not know
-  "cutBoth", // nothing passes between it and some others
-  "cutFrom", // nothing it says arrives
-  "cutTo", // it hears nothing
-  "tear", // streams break, what was on its way arrives beside what comes on the new one
+  "kill", // written data survives, synced or not
+  "powerCut", // unsynced data may be lost or torn
+  "wipe", // the node returns with an empty disk
+  "restart", // clean stop and start
+  "pause", // like SIGSTOP
+  "cutBoth", // blocks traffic to and from some other nodes
+  "cutFrom", // blocks outgoing traffic
+  "cutTo", // blocks incoming traffic
+  "tear", // streams break, and in-flight messages still arrive
   "slowDisk",
-  "diskError", // EIO, once
-  "clockJump", // of the wall clock
+  "diskError", // one EIO
+  "clockJump", // moves the wall clock
 ] as const;
 
-/** Drawn in worlds about disks only. A lossy one happens when the cluster can do without that disk. */
+/**
+ * Faults for `--disks` worlds. A lossy fault happens only if the cluster can survive losing that
+ * disk.
+ */
 export const diskFaults = [
-  "backup", // a copy is made, of the stopped node or as a snapshot
-  "restore", // lossy: directories are set back to the copy, with other nodes up or down
-  "replaceDirectory", // lossy: one of the directories comes back empty
+  "backup", // copies the disk of a stopped or running node
+  "restore", // lossy: restores the backup, with other nodes up or down
+  "replaceDirectory", // lossy: one directory comes back empty
   "fullDisk",
   "hangDisk",
-  "failDirectory", // EIO until the node has been restarted
-  "readOnlyDirectory", // EROFS until the node has been restarted
-  "unmountDirectory", // lossy: the node starts on an empty mount point, and later on the disk again
-  "dropDirectory", // lossy: the second directory is left out of log.dirs for a while
-  "vanishDirectory", // lossy: the second directory is deleted under the running node
-  "foreignDirectory", // a disk of another node is in log.dirs for a while
+  "failDirectory", // EIO until the node restarts
+  "readOnlyDirectory", // EROFS until the node restarts
+  "unmountDirectory", // lossy: starts on an empty mount point, then remounts
+  "dropDirectory", // lossy: log.dirs omits the second directory for a while
+  "vanishDirectory", // lossy: deletes the second directory while the node runs
+  "foreignDirectory", // log.dirs includes another node's disk for a while
 ] as const;
 export type DiskFaultName = (typeof diskFaults)[number];
 export type ClusterFaultName = (typeof clusterFaults)[number] | DiskFaultName;
@@ -48,31 +50,31 @@ export function isDiskFault(kind: ClusterFaultName): kind is DiskFaultName {
   return (diskFaults as readonly string[]).includes(kind);
 }
 
-/** Waited for, up to a bound, before it happens: the worst moments are those in between. */
+/** Disk activity that a fault waits for, up to a time limit, in order to hit the worst moment. */
 export type Moment = "now" | "sync" | "rename" | "vote" | "transaction";
 
 export type ClusterFault = {
   readonly kind: ClusterFaultName;
   readonly atMs: number;
   readonly node: number;
-  /** Until it starts again, goes on, is mended. */
+  /** Duration of the fault. */
   readonly forMs: number;
   readonly moment: Moment;
-  /** The other nodes that a cut or a tear is about. */
+  /** The other nodes involved in a cut or a tear. */
   readonly others: readonly number[];
-  /** Milliseconds of a jump or of a sync. */
+  /** Size of a clock jump or duration of a slow sync, in milliseconds. */
   readonly amount: number;
 };
 
 export type ClusterOperation = {
   readonly kind: "create" | "delete" | "produce";
-  /** Not before, and not before the client's last one is over. */
+  /** Earliest start time. The operation also waits for the client's previous one. */
   readonly atMs: number;
   readonly client: number;
   readonly topic: number;
 };
 
-/** Of the records topic, and perhaps of the cluster's own. */
+/** Replication settings for the records topic and the offsets topic. */
 export type Replication = {
   readonly replicas: number;
   readonly minInSync: number;
@@ -91,25 +93,28 @@ export type ClusterConfig = {
   readonly latencyMs: number;
   readonly stragglersPerMille: number;
   readonly syncMs: number;
-  /** Of each node; the more they differ, the longer two of them may take themselves for leaders. */
+  /**
+   * Election timeout of each node. The more they differ, the longer two nodes can both believe that
+   * they lead.
+   */
   readonly electionMs: readonly number[];
-  /** How fast each node's clock is. */
+  /** Clock speed of each node. 1 is exact. */
   readonly ticking: readonly number[];
-  /** Beside those that every world has. */
+  /** Additional broker settings. */
   readonly settings?: Readonly<Record<string, string>>;
-  /** Whether the metadata has a worker of its own. */
+  /** Runs the metadata on a dedicated worker. */
   readonly hasAside?: boolean;
-  /** Without it partitions have one replica each. */
+  /** Default: one replica per partition. */
   readonly replication?: Replication;
-  /** A client watches where partitions end, and commits (cluster-witness.ts). */
+  /** Adds a client that checks end offsets and commits (workload/cluster-witness.ts). */
   readonly hasWitness?: boolean;
   readonly transactions?: TransactionDraw;
   readonly streams?: StreamsDraw;
-  /** Data directories of each node; without it one. */
+  /** Number of data directories per node. Default: 1. */
   readonly directories?: number;
-  /** Clients log in, and nodes show certificates (secured.ts). */
+  /** Clients log in, and nodes use certificates (security.ts). */
   readonly isSecured?: boolean;
-  /** When a stream of the bulk lane is full. Scenarios of before have none. */
+  /** Backpressure threshold of bulk streams. Older scenarios omit it. */
   readonly bulkHighWaterBytes?: number;
 };
 
@@ -119,9 +124,9 @@ export type ClusterPlan = {
   readonly operations: readonly ClusterOperation[];
 };
 
-/** What is not as the seed would have it. */
+/** Overrides for the values that the seed would draw. */
 export type ClusterOdds = Partial<ClusterConfig> & {
-  /** Mean times between two faults of a kind; of those not named there is none. */
+  /** Mean time between faults of each kind. Omitted kinds never happen. */
   readonly means?: Partial<Record<ClusterFaultName, number>>;
   readonly topics?: number;
   readonly administrators?: number;
@@ -129,19 +134,18 @@ export type ClusterOdds = Partial<ClusterConfig> & {
 };
 
 /**
- * Most worlds are short: in the same time several of them find more than a long one, since each begins with other
- * settings and ends with all that is checked at the end. Some live long enough for what takes long.
+ * Most worlds are short. Several short worlds find more bugs than one long one, because each has
+ * different settings and runs all final checks. A few are long enough for slow bugs.
  */
 const LENGTHS_MS = [5_000, 5_000, 5_000, 10_000, 10_000, 25_000];
 const NODES_MAX = 5;
 const FAULTS_MAX = 200;
 export const REPLICAS = 3;
-/** Of records, there are as many topics as nodes, and nobody deletes one. */
 const PRODUCERS_MAX = 2;
 
 /**
- * A cluster as the seed has it: with replicas or without, one in four with clients that use transactions. Whoever
- * wants a certain one says what is in it.
+ * Draws the default kind of cluster: with or without replication, and with transactions in one of
+ * four.
  */
 export function drawAnyCluster(seed: number): ClusterPlan {
   const hasTransactions = new Prng(seed, "cluster has transactions").chance(0.25);
@@ -158,7 +162,10 @@ function drawReplicatedCluster(seed: number): ClusterPlan {
   return { ...plan, config: { ...plan.config, replication, hasWitness: true } };
 }
 
-/** Three replicas on nodes with one or two disks, which get lost, fill up, hang and fail. */
+/**
+ * Draws a cluster with three replicas and one or two disks per node, which get lost, fill up, hang
+ * and fail.
+ */
 export function drawDisksCluster(seed: number): ClusterPlan {
   const prng = new Prng(seed, "cluster disks");
   const means: Partial<Record<ClusterFaultName, number>> = { backup: 3_000 };
@@ -183,13 +190,16 @@ export function drawDisksCluster(seed: number): ClusterPlan {
   return { ...drawn, config: { ...drawn.config, directories, replication, hasWitness: true } };
 }
 
-/** The same, always with transactions. */
+/** Draws a cluster that always has transactions. */
 export function drawTransactionalCluster(seed: number): ClusterPlan {
   const transactions = drawTransactions(new Prng(seed, "cluster transactions"));
   return withTransactions(drawReplicatedCluster(seed), transactions);
 }
 
-/** An application of streams, on one node or on three with replicas: nothing that was acknowledged may be lost. */
+/**
+ * Draws a cluster with a streams application, on one node or three. Its faults never lose
+ * acknowledged records.
+ */
 export function drawStreamsCluster(seed: number): ClusterPlan {
   const prng = new Prng(seed, "cluster streams");
   const streams = drawStreams(prng);
@@ -200,7 +210,7 @@ export function drawStreamsCluster(seed: number): ClusterPlan {
   return drawCluster(seed, { ...streamsWorld, nodes: prng.pick([1, 1, 1, 3]), means, streams });
 }
 
-/** Nobody else is there, and the brokers take short sessions. */
+/** No other clients, and the brokers accept short session timeouts. */
 export const streamsWorld: ClusterOdds = {
   workers: 1,
   faultyMs: 6_000,
@@ -211,7 +221,7 @@ export const streamsWorld: ClusterOdds = {
   settings: { "group.min.session.timeout.ms": "500" },
 };
 
-/** Half of the deaths come as something is written down about a transaction. */
+/** Moves half of the faults that wait for a moment to a disk operation for a transaction. */
 function withTransactions(plan: ClusterPlan, transactions: TransactionDraw): ClusterPlan {
   const prng = new Prng(plan.config.seed, "cluster transactions at bad moments");
   const faults = plan.faults.map((fault) => {
@@ -254,7 +264,7 @@ function drawConfig(seed: number): ClusterConfig {
   };
 }
 
-/** Two in three of the clusters that are large enough have partitions with three replicas. */
+/** Two in three clusters with at least three nodes use three replicas. */
 function drawReplication(seed: number, { nodes }: ClusterConfig): Replication | undefined {
   const prng = new Prng(seed, "cluster replicas");
   if (nodes < REPLICAS || prng.chance(0.33)) return undefined;
@@ -322,7 +332,7 @@ function drawOperations(
   const prng = new Prng(seed, "cluster operations");
   const operations: ClusterOperation[] = [];
   const administrators = prng.between(1, 3);
-  // The fewer names, the more they get in each other's way.
+  // Fewer topic names cause more conflicts between clients.
   const names = prng.between(1, 6);
   const topics = given.topics ?? names;
   const count = given.administrators ?? administrators;

@@ -1,4 +1,4 @@
-// Runs the plan of a world of several nodes, with one planted bug or without, and tells what came of it.
+// Runs a cluster plan, optionally with a planted bug, and returns the result.
 
 import { drawAnyCluster, drawCluster } from "./plan.ts";
 import type { ClusterPlan } from "./plan.ts";
@@ -24,7 +24,7 @@ export function planOf(seed: number, bug?: ClusterBug): ClusterPlan {
   return bug === undefined ? drawAnyCluster(seed) : drawCluster(seed, bug.provoke);
 }
 
-/** One world from its seed; nothing that is planted outlives it. */
+/** Runs one seed's cluster. The planted bug is removed afterward. */
 export function runCluster(seed: number, bug?: ClusterBug): ClusterResult {
   return runPlan(planOf(seed, bug), bug);
 }

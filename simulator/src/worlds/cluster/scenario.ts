@@ -1,11 +1,15 @@
-// A scenario as a file: the plan of a small world that once broke a promise, or breaks one when a bug is
-// planted. Replayed for ever by simulator/test/scenarios.test.ts.
+// Scenarios: small plans that broke an invariant, or break one with a planted bug. This file reads
+// and writes them, and shrinks a failing plan into one. simulator/test/scenarios.test.ts replays
+// the saved scenarios.
 
 import type { ClusterConfig, ClusterPlan } from "./plan.ts";
 import type { Violation } from "../../core/verdict.ts";
 
 export type Scenario = {
-  /** The planted bug with which it breaks; undefined: it broke without one, and must not again. */
+  /**
+   * Planted bug that makes the scenario fail. If undefined, it reproduced a real bug and must now
+   * pass.
+   */
   readonly bug?: string | undefined;
   readonly breaks: string;
   readonly plan: ClusterPlan;
@@ -16,7 +20,7 @@ export function readScenario(text: string): Scenario {
   return { bug, breaks, plan: { config, faults, operations } };
 }
 
-/** One line for each thing that happens, so that a reader can follow it. */
+/** Formats a scenario as JSON, with one line per fault or operation. */
 export function scenarioText({ bug, breaks, plan }: Scenario): string {
   const lines = (items: readonly unknown[]): string =>
     items.length === 0
@@ -32,9 +36,9 @@ export function scenarioText({ bug, breaks, plan }: Scenario): string {
   return `{\n${fields.join(",\n")}\n}\n`;
 }
 
-// Makes the plan of a failing world smaller as long as it breaks the same promise: fewer faults, fewer
-// operations, fewer nodes and workers, calmer wires, a shorter story. Halves first, then single things
-// (delta debugging, Zeller & Hildebrandt 2002).
+// Shrinking keeps every simplification that still breaks the same invariant: fewer faults,
+// operations, nodes and workers, a calmer network, a shorter run. It removes halves first, then
+// single items (delta debugging, Zeller & Hildebrandt 2002).
 
 const RUNS_MAX = 600;
 
@@ -77,7 +81,7 @@ export function shrinkPlan(
   return best;
 }
 
-/** Leaves out what can be left out, in pieces that get smaller. */
+/** Removes as many items as possible, in ever smaller chunks. */
 function reduce<T>(items: readonly T[], take: (items: readonly T[]) => boolean): void {
   let left = items;
   for (

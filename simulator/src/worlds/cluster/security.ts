@@ -1,5 +1,5 @@
-// Worlds whose clients log in, by TLS's twin, and whose nodes know one another by certificates. Whoever is there has
-// to get in again after every fault, and now and then without one.
+// Settings for secured clusters. Clients log in over simulated TLS, and nodes authenticate each
+// other with certificates. Clients must authenticate again after every fault, and periodically.
 
 import { base64Of } from "../../../../protocol/src/base/base64.ts";
 import { Prng } from "../../../../src/base/prng.ts";
@@ -13,20 +13,20 @@ import { initialUserText } from "../../../../src/config/login-config.ts";
 import type { Random } from "../../../../src/runtime/ports.ts";
 import { credentialOf, saltedPassword } from "../../../../protocol/src/sasl/scram-keys.ts";
 
-/** Logins take time of the machine that simulates them. */
+/** Few worlds are secured, because SCRAM logins cost real CPU time. */
 const ONE_IN = 8;
 const ADMIN = { mechanism: "SCRAM-SHA-256", username: "admin", password: "secret" } as const;
 const ITERATIONS = 4_096;
 const REAUTHENTICATION_MS = 4_000;
 
-/** With a stream of its own: other worlds stay what they are. */
+/** Uses its own random stream, so that it doesn't affect other draws. */
 export function drawSecurity(seed: number): boolean {
   return new Prng(seed, "cluster security").below(ONE_IN) === 0;
 }
 
 let admin: string | undefined;
 
-/** Holds for all worlds; it takes thousands of rounds. */
+/** Cached across worlds, because hashing takes thousands of iterations. */
 function adminText(): string {
   if (admin !== undefined) return admin;
   const salt = new Uint8Array(18).fill(1);
@@ -43,7 +43,7 @@ function adminText(): string {
   return admin;
 }
 
-/** `at`: where clients come in. */
+/** `at` is the address of the client listener. */
 export function securedSettings(at: string, controllers: string): Record<string, string> {
   return {
     listeners: `SASL_SSL://${at},CONTROLLER://${controllers}`,
@@ -62,7 +62,7 @@ export function securedSettings(at: string, controllers: string): Record<string,
 
 const stored = (text: string): StoreSource => ({ text, password: null });
 
-/** As `simulator/src/twins/tls.ts` reads certificates. */
+/** Returns certificates in the format of `simulator/src/twins/tls.ts`. */
 export function amongNodes(nodeId: number): { nodeTls: TlsSettings; bulkTls: TlsDialOptions } {
   const [own, authorities] = [stored(`nodes/${nodeId}`), stored("nodes")];
   const key = { key: own, certificates: own, keyPassword: null };
@@ -80,7 +80,7 @@ export function amongNodes(nodeId: number): { nodeTls: TlsSettings; bulkTls: Tls
   };
 }
 
-/** How a client gets in. */
+/** Returns the TLS and login options for a client. */
 export function asAdmin(random: Random): { tls: TlsDialOptions; login: ClientLogin } {
   return {
     tls: { authorities: stored("clients"), checksHost: false },

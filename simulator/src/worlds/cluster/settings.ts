@@ -1,4 +1,4 @@
-// The settings of each node of a world of several.
+// Builds the broker settings for each node of a cluster world.
 
 import type { BrokerSettings } from "../../../../src/config/broker-config.ts";
 import { resolveBrokerSettings } from "../../../../src/config/broker-config.ts";
@@ -10,7 +10,6 @@ import { CLIENT_PORT, nameOf } from "../../workload/cluster-clients.ts";
 
 const CONTROLLER_PORT = 9093;
 
-/** Of one node. */
 export function settingsOf(nodeId: number, config: ClusterConfig): BrokerSettings {
   const { nodes, snapshotBytes, segmentBytes, electionMs, replication, transactions, streams } =
     config;
@@ -53,7 +52,7 @@ function replicated(replication: Replication): Readonly<Record<string, string>> 
   };
 }
 
-/** What is in a transaction is not lost with one disk. */
+/** Replicates enough that a transaction survives the loss of one disk. */
 function transactional(nodes: number): Readonly<Record<string, string>> {
   const replicas = Math.min(nodes, REPLICAS);
   return {

@@ -1,8 +1,7 @@
-// A world of several nodes: they elect a controller, register and serve clients, while a plan
-// (cluster-plan.ts) makes nodes and what is between them fail. Clients create and delete topics and write
-// records at whichever node they like. Then a core of the nodes is healed and has to be of use; then all
-// are, and within a bounded time all nodes are up, tell the same, and take changes. What was answered must
-// have happened in some order (checkers/topic-register.ts), and every acknowledged record be there.
+// A cluster of one to five nodes. Clients create and delete topics and write records while a plan
+// (plan.ts) injects faults. Then a majority is healed and must make progress
+// (checkers/liveness.ts). Finally all nodes are healed, and must agree on the topics and hold every
+// acknowledged record (checkers/convergence.ts).
 
 import type { Prng } from "../../../../src/base/prng.ts";
 import { majorityOf } from "../../../../src/actors/raft-node/core/voters.ts";
@@ -64,11 +63,11 @@ export class ClusterWorld {
   private readonly prng: Prng;
   /** Nodes that came back without their disk. */
   private readonly wiped = new Set<SimNode>();
-  /** Nodes that have told of a partition which stays closed until they start anew. */
+  /** Nodes that reported a partition that stays closed until they restart. */
   private readonly lacking = new Set<SimNode>();
-  /** The same, for good. */
+  /** Nodes that ever reported such a partition, or had a disk fault. */
   private readonly hadFaults = new Set<SimNode>();
-  /** The node whose disk was lost or failed last. */
+  /** The node that most recently lost a disk or had one fail. */
   private harmed: SimNode | undefined;
   private isCalm = false;
 
@@ -141,7 +140,7 @@ export class ClusterWorld {
       {
         failed: (reason) => {
           const bug = reason.startsWith("a bug in worker");
-          // A disk that failed just before may be told of only now.
+          // A node may report an earlier disk failure only after it's healed.
           const isCalm = this.isCalm && this.faults.isSpared(name) && !reason.includes("simulated");
           this.verdict.hold(!bug && !isCalm, "a node stays up", () => `${name}: ${reason}`);
         },
@@ -149,7 +148,7 @@ export class ClusterWorld {
           const escaped = level === "error" && event === "unexpected exception in an actor";
           this.verdict.hold(!escaped, "no exception leaves an actor", () => `${name}: ${event}`);
           if (!CLOSED_UNTIL_RESTART.some((each) => event.startsWith(each))) return;
-          this.verdict.hold(fault !== "ENOSPC", "a replica outlasts a full disk", () => name);
+          this.verdict.hold(fault !== "ENOSPC", "a replica survives a full disk", () => name);
           this.lacking.add(node);
           this.hadFaults.add(node);
         },
@@ -161,13 +160,14 @@ export class ClusterWorld {
   }
 
   /**
-   * One disk at a time. While a voter is known by its number alone, no node can notice that its disk is gone
-   * (KIP-853). Without replicas only one disk is lost: the checks at the end go by that.
+   * Allows one lost disk at a time. Until every voter's directory id is known, no node can detect a
+   * lost disk (KIP-853). Outside of `--disks` worlds only one disk is ever lost, which the final
+   * checks rely on.
    */
   private mayLoseDisk(node: SimNode): boolean {
     const { pinned } = this.watch;
     if (pinned === undefined || votersOf(pinned).length < 3) return false;
-    // Another node's directory must not be emptied along with its own: the node would begin to use it.
+    // Don't empty a foreign directory along with the node's own, or the node would start using it.
     if (node.config.logDirectories.length > (this.config.directories ?? 1)) return false;
     if (this.wiped.size > 0 && this.config.directories === undefined) return false;
     const isFirst = this.wiped.size === 0 && (this.harmed ?? node) === node;
@@ -177,14 +177,19 @@ export class ClusterWorld {
     return true;
   }
 
-  /** A failed disk counts as lost until it is back, and records survive fewer than min.insync.replicas lost disks. */
+  /**
+   * A failed disk is treated as lost until it's back. Records only survive fewer than
+   * min.insync.replicas lost disks.
+   */
   private mayFailDisk(node: SimNode): boolean {
     if ((this.harmed ?? node) !== node && !this.hasRecovered()) return false;
     this.harmed = node;
     return true;
   }
 
-  /** Every node votes again, with all metadata on its disk, and every replica is in sync. */
+  /**
+   * True if every node is a voter again with all metadata on disk, and every replica is in sync.
+   */
   private hasRecovered(): boolean {
     const { nodes, watch, replicas } = this;
     const isWell = nodes.every(({ state, lacksDirectory, disk }, at) => {
@@ -194,7 +199,7 @@ export class ClusterWorld {
     return isWell && replicas?.isWhole === true;
   }
 
-  /** Runs the whole story, or as much of it as holds. */
+  /** Runs all phases, stopping at the first violation. */
   run(): void {
     const ends = [this.watch.begin(), this.images.begin(), this.elections.begin()];
     const { replication } = this.config;
@@ -265,11 +270,11 @@ export class ClusterWorld {
       pass: (spanMs) => void this.step(() => false, spanMs),
     };
     mustAgree(agreement);
-    // The offsets topic has min.insync.replicas=1: one lost disk may take commits with it.
+    // The offsets topic has min.insync.replicas=1, so one lost disk can lose commits.
     if (witness !== undefined && this.wiped.size === 0) {
       let isChecked = false;
       witness.checkCommits(this.clients.newClient(1), () => (isChecked = true));
-      this.mustHappen("a coordinator tells of commits", () => isChecked, START_WITHIN_MS);
+      this.mustHappen("a coordinator returns committed offsets", () => isChecked, START_WITHIN_MS);
     }
     if (this.verdict.violation !== undefined || this.clients.acked.length === 0) return;
     const ends = recordsAreThere(agreement, {
@@ -283,8 +288,8 @@ export class ClusterWorld {
   }
 
   /**
-   * Acknowledged by two replicas, a record survives the loss of one disk. What is not synced first may be gone
-   * when two of the machines have lost power, so that nobody in sync was left.
+   * A record acknowledged by two replicas survives the loss of one disk. Unsynced records may be
+   * lost if two machines lost power and an unclean election followed.
    */
   private mustBeThere({ partition, sentMs }: AckedRecord, leaderId: number): boolean {
     const { replication } = this.config;
@@ -333,8 +338,8 @@ export class ClusterWorld {
   }
 
   /**
-   * A log whose device fails while it opens is refused, with a line, until the node starts again: as
-   * with Kafka's offline directories nobody tries a sync a second time. The line is heeded.
+   * A log whose disk fails while it opens stays closed until the node restarts, like Kafka's
+   * offline directories. The node logs this, and we restart it as an operator would.
    */
   private restartLacking(): void {
     for (const node of this.lacking) node.stop(RESTART_WITHIN_MS, () => node.restartSoon());
@@ -350,7 +355,7 @@ export class ClusterWorld {
     admin.createTopics([topic], (outcome) => {
       isMade = outcome.ok && outcome.value.topics[0]?.errorCode === 0;
     });
-    this.mustHappen("a calm cluster makes a topic", () => isMade, START_WITHIN_MS);
+    this.mustHappen("a healthy cluster creates a topic", () => isMade, START_WITHIN_MS);
     life.end();
   }
 
@@ -363,8 +368,8 @@ export class ClusterWorld {
     const core = prng.shuffle([...voting]).slice(0, majorityOf(voters ?? settledVoters(nodes)));
     const bad = nodes.filter((node) => !core.includes(node));
     this.faults.heal(core);
-    // A leader outside of the core that one of it hears and another does not could go on for ever, as
-    // Raft has it: who is bad is so to all of the core alike.
+    // In Raft, a leader outside the core that reaches only part of it can block progress forever.
+    // So a faulty node is equally faulty toward the whole core.
     this.network.mendAll();
     const liveness = {
       prng,
@@ -382,7 +387,7 @@ export class ClusterWorld {
     mustBeOfUse(liveness);
   }
 
-  /** How those outside of the core were kept bad. */
+  /** Faults given to the nodes outside the core, for failure messages. */
   badness = "";
 
   private allUp(nodes: readonly SimNode[]): boolean {
@@ -414,7 +419,7 @@ export class ClusterWorld {
       const about = [freezer.standsStill ? "paused" : "", this.wiped.has(node) ? "wiped" : ""];
       return [name, state, ...about].filter((word) => word !== "").join(" ");
     });
-    return `${nodes.join(", ")}; the others ${this.badness}`;
+    return `${nodes.join(", ")}; faults outside the core: ${this.badness}`;
   }
 }
 

@@ -1,6 +1,6 @@
-// What kind of world a seed is: which faults there are at all and how often, how many workers, clients
-// and partitions, how small the segments, how slow the network. Drawn anew for every seed, because a
-// world where everything may go wrong at once seldom gets far enough to go wrong in a new way.
+// Draws a single-node world from a seed: its faults and their rates, its workers, clients and
+// partitions, segment sizes, and network speed. Each seed enables only some faults, because a world
+// with all of them rarely makes enough progress to find new bugs.
 
 import { Prng } from "../../../../src/base/prng.ts";
 import type { FetcherOptions } from "../../../../clients/node/src/fetcher.ts";
@@ -18,19 +18,19 @@ import {
 import type { ProducingOptions } from "../../workload/producer.ts";
 
 export const faultNames = [
-  "kill", // the process is killed: nothing but what it had written stays
-  "powerCut", // the machine loses its power: what was not synced may be gone
-  "restart", // an orderly stop and start
-  "workerEscape", // an exception leaves an actor of one worker
-  "workerCrash", // a worker's thread crashes, and takes the process along
-  "cutWire", // a client cannot reach the node, or the node the client
+  "kill", // written data survives, synced or not
+  "powerCut", // unsynced data may be lost
+  "restart", // clean stop and start
+  "workerEscape", // an actor on one worker throws
+  "workerCrash", // a worker thread crashes, which ends the process
+  "cutWire", // blocks traffic between a client and the node
   "resetConnection",
   "clientDeath",
   "wallJump",
   "diskStall",
-  "diskError", // EIO, once
-  "diskFull", // for some time; then there is room again
-  "shortage", // no free file descriptor, or no memory, for some time
+  "diskError", // one EIO
+  "diskFull", // temporary
+  "shortage", // temporarily out of file descriptors or memory
 ] as const;
 export type FaultName = (typeof faultNames)[number];
 
@@ -52,24 +52,24 @@ export type WorldConfig = {
   readonly requestTimeoutMs: number;
   readonly producers: readonly ProducingOptions[];
   readonly consumers: readonly Required<FetcherOptions>[];
-  /** More of them, all alike: at the tail of a log they are handed what one of them has read. */
+  /** Additional identical consumers, which share reads at the tail of a log. */
   readonly crowd: readonly Required<FetcherOptions>[];
   readonly retellers: number;
-  /** Clients that ask hundreds of questions at once. */
+  /** Number of clients that pipeline hundreds of requests. */
   readonly pipeliners: number;
   readonly administrators: number;
   readonly vandals: number;
   readonly groups: readonly GroupDraw[];
   readonly transactions?: TransactionDraw | undefined;
-  /** Mean time between two faults of a kind; 0 for none. */
+  /** Mean time between faults of each kind. 0 means never. */
   readonly faults: Readonly<Record<FaultName, number>>;
-  /** How long faults happen. */
+  /** Duration of the phase with faults. */
   readonly faultyMs: number;
 };
 
 export function drawConfig(seed: number, prng: Prng): WorldConfig {
   const drawn = Array.from({ length: prng.between(1, 3) }, (_, index) => drawTopic(index, prng));
-  // From a stream of its own, so that worlds without compaction are what they always were.
+  // A separate random stream keeps compaction from affecting other draws.
   const cleaning = new Prng(seed, "cleaning");
   const topics = drawn.map((topic) => {
     return cleaning.below(3) === 0 ? compactedTopic(topic, cleaning) : topic;
@@ -140,7 +140,9 @@ function drawTopic(index: number, prng: Prng): TopicDraw {
   };
 }
 
-/** The same topic, compacted: soon, often, and with small segments, or it would not come to that. */
+/**
+ * Makes the topic compacted, with settings aggressive enough that compaction runs in a short world.
+ */
 export function compactedTopic(topic: TopicDraw, prng: Prng): TopicDraw {
   const tombstonesStayMs = prng.pick([0, 300, 2_000, 1_000_000]);
   const configs = {
@@ -159,19 +161,21 @@ export function compactedTopic(topic: TopicDraw, prng: Prng): TopicDraw {
 function drawCleaner(prng: Prng): Record<string, string> {
   return {
     "log.cleaner.backoff.ms": String(prng.pick([20, 100, 1_000])),
-    // For a map of a few dozen keys, or of all there are.
+    // Room for a few dozen keys, or for all of them.
     "log.cleaner.dedupe.buffer.size": String(prng.pick([1_000, 1_000_000])),
     "log.cleaner.io.buffer.size": String(prng.pick([1_000, 524_288])),
     ...(prng.below(4) === 0 ? { "log.cleaner.io.max.bytes.per.second": "400000" } : {}),
   };
 }
 
-/** Now and then there are two data directories, of one disk. */
+/** One world in three has two data directories on the same disk. */
 function drawDirectories(prng: Prng): Record<string, string> {
   return prng.below(3) === 0 ? { "log.dirs": "/data,/more/data" } : {};
 }
 
-/** The broker's own rhythms, quick enough that each is met within a few seconds. */
+/**
+ * Returns broker settings with intervals short enough that each timer fires within a few seconds.
+ */
 function drawBroker(prng: Prng): Record<string, string> {
   return {
     "log.retention.check.interval.ms": String(prng.pick([300, 2_000, 60_000])),
@@ -212,7 +216,7 @@ export function crowdOf(count: number, prng: Prng): Required<FetcherOptions>[] {
 function drawConsumer(prng: Prng): Required<FetcherOptions> {
   return {
     minBytes: prng.pick([1, 1, 1_000, 100_000]),
-    // Asking again without a pause is a load, not a test.
+    // Rarely 0, because busy polling adds load without finding bugs.
     maxWaitMs: prng.below(20) === 0 ? 0 : prng.pick([20, 100, 500]),
     maxBytes: prng.pick([1, 5_000, 50_000_000]),
     partitionMaxBytes: prng.pick([1, 1_000, 1_000_000]),
@@ -222,7 +226,7 @@ function drawConsumer(prng: Prng): Required<FetcherOptions> {
   };
 }
 
-/** From a stream of its own, so that worlds without one are what they always were. */
+/** Uses its own random stream, so that it doesn't affect other draws. */
 function drawShortage(prng: Prng): number {
   return prng.below(4) === 0 ? prng.pick([500, 2_000]) : 0;
 }

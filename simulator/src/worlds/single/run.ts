@@ -1,4 +1,4 @@
-// Runs one seed, or one seed with one planted bug, and tells what came of it.
+// Runs a single-node world, optionally with a planted bug, and returns the result.
 
 import { Prng } from "../../../../src/base/prng.ts";
 import { forbidChance } from "../../core/determinism-guard.ts";
@@ -21,7 +21,7 @@ export type RunResult = {
   readonly virtualMs: number;
   readonly records: number;
   readonly answers: number;
-  /** How they ended, in words; empty: there were none. */
+  /** Summary of transaction outcomes. Empty if the world had no transactions. */
   readonly transactions: string;
   readonly faults: ReadonlyMap<string, number>;
   readonly violation: Violation | undefined;
@@ -32,7 +32,7 @@ export type RunResult = {
 export type RunOptions = {
   readonly bug?: PlantedBug;
   readonly onLine?: (line: string) => void;
-  /** Instead of what the seed would draw. */
+  /** Replaces the config that the seed would draw. */
   readonly config?: WorldConfig;
 };
 
@@ -40,7 +40,7 @@ export function configOf(seed: number): WorldConfig {
   return drawConfig(seed, new Prng(seed, "swarm"));
 }
 
-/** The seed's world, made shorter and narrower to show the bug. */
+/** Returns the seed's config, shortened and focused on provoking the bug. */
 export function provokingConfigOf(seed: number, { provoke }: PlantedBug): WorldConfig {
   const drawn = configOf(seed);
   const calm = Object.fromEntries(faultNames.map((name) => [name, 0])) as WorldConfig["faults"];
@@ -77,7 +77,7 @@ export function provokingConfigOf(seed: number, { provoke }: PlantedBug): WorldC
   };
 }
 
-/** The seed's world with nobody in it but clients that use transactions. */
+/** Returns the seed's config with only transactional clients. */
 export function transactionalConfigOf(
   seed: number,
   given: Partial<TransactionDraw> = {},

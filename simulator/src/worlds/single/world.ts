@@ -1,7 +1,7 @@
-// A simulated world: one machine with a whole node, several clients, a network between them, and
-// faults, all on one heap of events. It has four parts: the clients work while faults happen; then
-// everything is mended and what is under way must come to an end; then the node must serve as if
-// nothing had been; then it is stopped, started again, and its logs are read from end to end.
+// A world with one node, several clients and a network between them. It runs in four phases. First,
+// clients work while faults happen. Second, the faults are healed and pending work must finish.
+// Third, the node must serve new clients normally. Last, it's restarted and its logs are checked
+// from start to end.
 
 import { Admin } from "../../../../clients/node/src/admin.ts";
 import { ErrorCode } from "../../../../protocol/src/kafka/error-codes.ts";
@@ -39,13 +39,13 @@ import { Workforce } from "../../workload/client-pool.ts";
 
 const WALL_START_MS = 1_800_000_000_000;
 
-/** How long each part may take in virtual time before that itself is a broken promise. */
+/** Time limits in virtual time. Exceeding one is a violation. */
 const START_WITHIN_MS = 60_000;
 const SETTLE_WITHIN_MS = 300_000;
-/** Beyond what the request itself allows. */
+/** On top of the request's own maximum wait. */
 const ANSWER_WITHIN_MS = 4_000;
 const PROBE_WITHIN_MS = 120_000;
-/** Since the last step of compaction. */
+/** Measured from the last compaction step. */
 const IDLE_WITHIN_MS = 5_000;
 const COMPACTED_WITHIN_MS = 300_000;
 const PROBE_ROUNDS = 3;
@@ -54,7 +54,7 @@ const WOKEN_WITHIN_MS = 20_000;
 const READ_WITHIN_MS = 120_000;
 const AFTERSHOCK_MS = 5_000;
 const CHECK_EVERY_MS = 250;
-/** More events than this, and something goes round in circles. */
+/** A world with more events is assumed to be in a livelock. */
 const EVENTS_MAX = 5_000_000;
 
 export class World {
@@ -71,7 +71,7 @@ export class World {
   private readonly disk: SimDisk;
   private readonly stage: Stage;
   private healedAtMs = Infinity;
-  /** Since when the node is up and nothing is done to it. */
+  /** Time since which the node has been up and free of faults. */
   private calmAtMs = Infinity;
   private clientsMade = 0;
 
@@ -118,7 +118,7 @@ export class World {
     };
   }
 
-  /** Runs the whole story, or as much of it as holds. */
+  /** Runs all phases, stopping at the first violation. */
   run(): void {
     const { verdict, scheduler } = this;
     this.node.start();
@@ -153,23 +153,23 @@ export class World {
   }
 
   /**
-   * With little memory, a slow disk or a bound on its speed, compaction has fallen behind and catches
-   * up now. The workers are given time for that as long as it goes on, and not without end.
+   * Waits for the workers to become idle. Compaction may have fallen behind because of little
+   * memory, a slow disk or throttling, so it gets extra time while it makes progress.
    */
   private comeToRest(): void {
     const { disk, scheduler } = this;
     let steppedAtMs = scheduler.nowMs();
     disk.beforeOperation = (_, { operation, args }) => {
-      // Nobody is left who would read for another reason.
+      // The clients are gone, so only compaction reads.
       const isStep = operation === "read" || ("path" in args && args.path.endsWith(CLEANED_SUFFIX));
       if (isStep) steppedAtMs = scheduler.nowMs();
     };
     const idle = (): boolean => isIdle(this.node.stats());
     const stuck = (): boolean => scheduler.nowMs() - steppedAtMs >= IDLE_WITHIN_MS;
     const ended = (): boolean => idle() || stuck();
-    this.mustHappen("compaction comes to an end", ended, COMPACTED_WITHIN_MS);
+    this.mustHappen("compaction finishes", ended, COMPACTED_WITHIN_MS);
     disk.beforeOperation = undefined;
-    this.verdict.hold(!stuck() || idle(), "an idle worker has nothing waiting", () => {
+    this.verdict.hold(!stuck() || idle(), "an idle worker has no pending work", () => {
       return `${IDLE_WITHIN_MS} ms after compaction's last step`;
     });
   }
@@ -193,7 +193,7 @@ export class World {
     client.end();
   }
 
-  /** Ends the node and starts it again; `orderly`: it must say that it closed everything cleanly. */
+  /** Restarts the node. With `orderly`, it must report a clean stop. */
   private restart(how: "orderly" | "anyhow" | "killed"): void {
     if (how === "killed") this.node.kill();
     else {
@@ -201,7 +201,7 @@ export class World {
       this.node.stop(10_000, (clean) => {
         stopped = true;
         const isFine = clean || how === "anyhow";
-        this.verdict.hold(isFine, "a calm node stops cleanly", () => "it says it did not");
+        this.verdict.hold(isFine, "a healthy node stops cleanly", () => "the stop was unclean");
       });
       this.mustHappen("the node stops", () => stopped, START_WITHIN_MS);
     }
@@ -210,8 +210,8 @@ export class World {
   }
 
   /**
-   * A new client writes to every partition, and each record is taken; one that waits for them in
-   * fetches parked for ages hears of each at once, because nothing but being told ends its wait.
+   * A new producer writes to every partition, and every record must be accepted. A consumer with a
+   * very long fetch wait must get each one promptly, which proves that parked fetches are woken.
    */
   private probe(): void {
     const reader = this.newClient();
@@ -226,18 +226,18 @@ export class World {
     const probing = Workforce.probing(writer);
     let known = false;
     writer.learn(() => (known = true));
-    this.mustHappen("a healed node is found", () => known, PROBE_WITHIN_MS);
+    this.mustHappen("a healed node is reachable", () => known, PROBE_WITHIN_MS);
     for (let round = 0; round < PROBE_ROUNDS; round++) {
       const sent = this.sendProbes(probing);
       const settled = (): boolean => sent.every(({ outcome }) => outcome !== "pending");
-      this.mustHappen("a healed node takes records", settled, PROBE_WITHIN_MS);
+      this.mustHappen("a healed node accepts records", settled, PROBE_WITHIN_MS);
       for (const { outcome, id, topic, index, code } of sent) {
-        this.verdict.hold(outcome === "ok", "a healed node takes every record", () => {
+        this.verdict.hold(outcome === "ok", "a healed node accepts every record", () => {
           return `${topic}-${index}: record ${id} was ${outcome}, ${code}`;
         });
       }
       const heard = (): boolean => sent.every(({ id }) => seen.has(id));
-      this.mustHappen("a parked fetch is woken by what it waits for", heard, WOKEN_WITHIN_MS);
+      this.mustHappen("a parked fetch wakes when records arrive", heard, WOKEN_WITHIN_MS);
     }
     consuming.close();
     reader.end();
@@ -282,7 +282,7 @@ export class World {
     this.calmAtMs = this.scheduler.nowMs();
   }
 
-  /** Past all that was acknowledged since the world is calm. */
+  /** Returns the offset after the last record acknowledged since the world was healed. */
   private endOf(topic: string, index: number): number {
     const { sends } = this.history.partition(topic, index);
     const since = sends.filter(({ outcome, settledAtMs }) => {
@@ -342,14 +342,14 @@ export class World {
     this.verdict.hold(happened, what, () => `not within ${withinMs} ms; ${instead()}`);
   }
 
-  /** Lets the world go on and checks it now and then. True when the condition came to hold. */
+  /** Runs the world with periodic checks. Returns true if the condition became true. */
   private runChecked(condition: () => boolean, withinMs: number): boolean {
     const { scheduler, verdict } = this;
     const untilMs = scheduler.nowMs() + withinMs;
     let nextCheckMs = scheduler.nowMs() + CHECK_EVERY_MS;
     const stop = (): boolean =>
       condition() || verdict.violation !== undefined || scheduler.nowMs() >= nextCheckMs;
-    // The scheduler counts whole microseconds: less than one is nothing.
+    // The scheduler's resolution is one microsecond.
     while (untilMs - scheduler.nowMs() > 0.001) {
       const leftMs = Math.min(untilMs - scheduler.nowMs(), CHECK_EVERY_MS);
       const stepMs = scheduler.nowMs() + leftMs;
@@ -367,7 +367,7 @@ export class World {
     checkBounds(this.verdict, this.node.stats());
     if (this.calmAtMs < Infinity) this.watch.checkForgotten(this.calmAtMs, ANSWER_WITHIN_MS);
     const { eventsHandled } = this.scheduler;
-    this.verdict.hold(eventsHandled < EVENTS_MAX, "the world comes to rest", () => {
+    this.verdict.hold(eventsHandled < EVENTS_MAX, "the world stays within its event limit", () => {
       return `${eventsHandled} events`;
     });
   }
@@ -376,7 +376,7 @@ export class World {
     this.scheduler.trace.line(this.scheduler.nowMs(), `*** node failed: ${reason}`);
     const bug = reason.startsWith("a bug in worker");
     this.verdict.hold(!bug, "no assertion fails", () => reason);
-    // What was broken last may take a moment to show.
+    // The last fault may take a moment to show.
     const healed = this.scheduler.nowMs() > this.healedAtMs + AFTERSHOCK_MS;
     this.verdict.hold(!healed, "a healed node stays up", () => reason);
   }
@@ -388,7 +388,6 @@ export class World {
   }
 }
 
-// The settings of the node of a world of one.
 
 const NODE = "node";
 const PORT = 9092;
