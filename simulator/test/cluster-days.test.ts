@@ -1,11 +1,11 @@
-// What is due once an hour comes due while nobody looks: records expire, a topic is compacted, offsets of a group
-// that is gone are forgotten. `npm run sim -- --cluster --days 7` runs for a week.
+// Runs a cluster long enough for hourly tasks to fire: retention, compaction and offset expiry.
+// `npm run sim -- --cluster --days 7` runs for a week.
 
 import assert from "node:assert/strict";
 import { it } from "node:test";
 import { liveFor } from "../src/worlds/cluster/days.ts";
 
-it("a cluster stays within bounds, and right, for hours", () => {
+it("a cluster stays correct and bounded for six virtual hours", () => {
   const { violation, expired, compacted, deaths } = liveFor(6);
   assert.equal(violation?.detail ?? "", "", violation?.invariant);
   assert.ok(expired >= 3, `records expired in ${expired} of 6 hours`);

@@ -15,8 +15,8 @@ function methodsOf(prototype: object): readonly unknown[] {
 const SEEDS = 6;
 const BUG_SEEDS_MAX = 300;
 
-describe("worlds of several nodes", () => {
-  it("keep what they answered, agree in the end and go on", () => {
+describe("cluster worlds", () => {
+  it("keep acknowledged changes, converge and make progress", () => {
     for (let seed = 1; seed <= SEEDS; seed++) {
       const { violation } = runCluster(seed);
       const told = violation === undefined ? "" : `${violation.invariant}: ${violation.detail}`;
@@ -30,13 +30,13 @@ describe("worlds of several nodes", () => {
     }
   });
 
-  it("run the same way twice", () => {
+  it("produce the same trace for the same seed", () => {
     const [first, second] = [runCluster(3), runCluster(3)];
     assert.equal(first.hash, second.hash);
     assert.equal(first.events, second.events);
   });
 
-  it("leave nothing behind that would look at the next", () => {
+  it("restore every patched method when they end", () => {
     const methods = () =>
       [CommittedImage, Log, RaftSteps].map(({ prototype }) => methodsOf(prototype));
     const before = methods();
@@ -46,7 +46,7 @@ describe("worlds of several nodes", () => {
 
   for (const bug of clusterBugs) {
     it(`find ${bug.name}: ${bug.what}`, (context) => {
-      // With the code around it the world of a seed changes: then another finds it.
+      // Code changes alter a seed's world, so fall back to other seeds.
       const seeds = [bug.seed, ...Array.from({ length: BUG_SEEDS_MAX }, (_, at) => at + 1)];
       const seed = seeds.find((each) => runCluster(each, bug).violation !== undefined);
       assert.ok(seed !== undefined, `not found within ${BUG_SEEDS_MAX} seeds`);
@@ -55,7 +55,7 @@ describe("worlds of several nodes", () => {
   }
 });
 
-describe("the order of changes to a topic", () => {
+describe("the linearizability check for topics", () => {
   const op = (
     operation: "create" | "delete",
     outcome: "done" | "refused" | "unknown",
@@ -63,7 +63,7 @@ describe("the order of changes to a topic", () => {
     toMs = Infinity,
   ) => ({ operation, outcome, fromMs, toMs });
 
-  it("is there when each can have happened between its request and its answer", () => {
+  it("passes if each change can take effect between its request and its response", () => {
     const changes = [
       op("create", "done", 0, 10),
       op("create", "refused", 5, 20),
@@ -77,14 +77,14 @@ describe("the order of changes to a topic", () => {
     );
   });
 
-  it("is missing when something was taken back, or old news was told", () => {
+  it("fails on a lost change or a stale result", () => {
     const lost = [op("create", "done", 0, 10), op("create", "done", 20, 30)];
     assert.notEqual(withoutOrder(lost, true), undefined);
     const stale = [op("create", "done", 0, 10), op("delete", "refused", 20, 30)];
     assert.notEqual(withoutOrder(stale, true), undefined);
   });
 
-  it("lets what was never answered happen at any later time, or not at all", () => {
+  it("lets a change without a response take effect at any later time, or never", () => {
     const late = [
       op("delete", "unknown", 0),
       op("create", "done", 5, 10),

@@ -18,7 +18,7 @@ const CLIENTS = 12;
 const PAUSE_MS = 100;
 const record = { value: new Uint8Array(10), timestampMs: 1_800_000_000_000 };
 
-/** One client that repeats one step, and the longest time between two steps that succeeded. */
+/** A client that repeats one step, and tracks the longest time between two successes. */
 class Progress {
   readonly #cluster: SimCluster;
   #lastMs: number | undefined;
@@ -175,7 +175,7 @@ for (const { what, boundMs, begin } of faults) {
       [1, 1],
       [2, 2],
     ] as const) {
-      it(`holds up no group and no transaction for more than ${boundMs} ms (node ${nodeId})`, () => {
+      it(`delays no group or transaction for more than ${boundMs} ms (node ${nodeId})`, () => {
         const stage = new Stage(workers);
         begin(stage.cluster.node(nodeId).disk);
         stage.cluster.pass(boundMs + 1_000);

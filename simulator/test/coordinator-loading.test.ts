@@ -1,6 +1,6 @@
-// A group's coordinator that has just started reads its partition of the offsets topic first. Who asks
-// meanwhile hears that, and so does who asks another node, in the form that Kafka gives it in each API
-// (`GroupCoordinatorService`); afterwards all is as it was before.
+// A group coordinator loads its partition of the offsets topic when it starts. Until then, and on
+// other nodes, each API returns the same error as Kafka's `GroupCoordinatorService`. After loading,
+// the group is unchanged.
 
 import assert from "node:assert/strict";
 import { describe, it } from "node:test";
@@ -89,7 +89,7 @@ class Stage {
   private readonly clients = new Map<number, ClusterClient>();
 
   constructor() {
-    // Each read brings one batch: a long log takes many.
+    // Each read returns one batch, so loading takes many reads.
     this.cluster = new SimCluster({
       nodes: NODES,
       settings: { "offsets.load.buffer.size": "1" },
@@ -103,7 +103,7 @@ class Stage {
     return known;
   }
 
-  /** Of each node a group that it coordinates. */
+  /** Returns one group id for each node, coordinated by that node. */
   groups(): Map<number, string> {
     const found = new Map<number, string>();
     this.cluster.until("every node coordinates a group", () => {
@@ -140,7 +140,7 @@ class Stage {
     return { errorCode, offset: offset === undefined ? offset : Number(offset) };
   }
 
-  /** What each API says of the group at this node. */
+  /** Returns each API's error code for the group on this node. */
   codes(nodeId: number, groupId: string): Record<string, number> {
     const { cluster } = this;
     const client = this.at(nodeId);
@@ -178,7 +178,6 @@ class Stage {
     return cluster.topic(TOPIC)!;
   }
 
-  /** Its disk takes its time from now on. */
   restartWithSlowDisk(nodeId: number): void {
     const node = this.cluster.node(nodeId);
     node.kill();
@@ -189,7 +188,7 @@ class Stage {
 }
 
 describe("a coordinator that has just started", () => {
-  it("says that it loads, and answers as before when it has loaded", () => {
+  it("returns COORDINATOR_LOAD_IN_PROGRESS until it has loaded, then the same state as before", () => {
     const stage = new Stage();
     const { cluster } = stage;
     const [[nodeId, groupId], [otherId, otherGroup]] = [...stage.groups()] as [
@@ -205,7 +204,7 @@ describe("a coordinator that has just started", () => {
     cluster.until("it is up", () => cluster.node(nodeId).state === "up");
     assert.deepEqual(stage.codes(nodeId, groupId), {
       ...{ join: loading, sync: loading, leave: loading, consume: loading },
-      // Nobody is to lose a session for it.
+      // Heartbeats succeed, so that no session expires during loading.
       heartbeat: NONE,
       ...{ commit: loading, fetch: loading, deleteOffsets: loading },
       ...{ describe: loading, describeNew: loading, delete: loading },
@@ -213,7 +212,7 @@ describe("a coordinator that has just started", () => {
     assert.equal(cluster.ask(stage.at(nodeId), api.list, {}).errorCode, loading);
     const found = cluster.ask(stage.at(otherId), api.find, { coordinatorKeys: [groupId] });
     assert.equal(found.coordinators[0]?.nodeId, nodeId, "it is the coordinator all the same");
-    // Groups of other nodes have nothing to do with it.
+    // Groups on other nodes are unaffected.
     assert.deepEqual(stage.committed(otherId, otherGroup), { errorCode: NONE, offset: 7 });
     assert.equal(stage.commit(otherId, otherGroup, 8), NONE);
     assert.equal(stage.committed(nodeId, groupId).errorCode, loading, "still");
@@ -230,7 +229,7 @@ describe("a coordinator that has just started", () => {
     assert.ok(listed.groups.some((each) => each.groupId === groupId));
   });
 
-  it("keeps a consumer, which asks again until it is answered", () => {
+  it("keeps a consumer that retries until loading has finished", () => {
     const stage = new Stage();
     const { cluster } = stage;
     const [[nodeId, groupId], [otherId]] = [...stage.groups()] as [
@@ -238,7 +237,7 @@ describe("a coordinator that has just started", () => {
       [number, string],
     ];
     for (let offset = 1; offset <= COMMITS; offset++) stage.commit(nodeId, groupId, offset);
-    // The records are elsewhere: only the coordinator is gone.
+    // The records are on other nodes, so only the coordinator is down.
     const client = cluster.client(otherId);
     const own = new Map<number, number>();
     client.cluster.refresh([TOPIC], () => {
@@ -283,8 +282,8 @@ describe("a coordinator that has just started", () => {
   });
 });
 
-describe("a node that does not coordinate a group", () => {
-  it("says so in every API", () => {
+describe("a node that isn't the group's coordinator", () => {
+  it("returns NOT_COORDINATOR from every group API", () => {
     const stage = new Stage();
     const [[, groupId], [otherId]] = [...stage.groups()] as [[number, string], [number, string]];
     const codes = stage.codes(otherId, groupId);

@@ -1,4 +1,4 @@
-// A simulated node counts what its clients did: the same numbers for a seed each time, times included.
+// A simulated node's counters, including timings, are the same for every run of a seed.
 
 import assert from "node:assert/strict";
 import { describe, it } from "node:test";
@@ -12,7 +12,9 @@ import { SimulatedNode, simulatedAddress } from "../../test/support/simulated-no
 const CLIENTS = 6;
 const RECORDS = 50;
 
-/** What a node of three workers has counted when each client has had its records acked. */
+/**
+ * Returns the counters of a node with three workers, after all clients' records are acknowledged.
+ */
 function counted(seed: number): NodeCounts {
   const resolved = resolveBrokerSettings({
     "node.id": "1",
@@ -50,7 +52,7 @@ function counted(seed: number): NodeCounts {
 }
 
 describe("a simulated node", () => {
-  it("counts what its workers did, and the same again for the same seed", () => {
+  it("counts its workers' requests, with identical results for the same seed", () => {
     const counts = counted(1);
     assert.equal(counts.topics.get("orders")!.messagesIn, CLIENTS * RECORDS);
     assert.equal(counts.clients.length, CLIENTS);

@@ -1,4 +1,5 @@
-// Delegation tokens on a simulated node: whoever has one is let in as its owner, until it has expired.
+// Delegation tokens on a simulated node. A token authenticates its holder as its owner until it
+// expires.
 
 import assert from "node:assert/strict";
 import { describe, it } from "node:test";
@@ -73,7 +74,7 @@ class Client {
     return answer!;
   }
 
-  /** The answer's error, by its name. */
+  /** Returns the name of the response's error code. */
   errorOf<Q extends Shape, A extends Shape>(api: ApiPair<Q, A>, body: Draft<Message<Q>>): string {
     const answer = this.ask(api, body) as { errorCode: number } | string;
     return typeof answer === "string" ? answer : describeError(answer.errorCode).name;
@@ -93,7 +94,7 @@ function made(client: Client, body = {}) {
 }
 
 describe("a delegation token", () => {
-  it("lets its holder in as its owner, by either SCRAM, until it has expired", () => {
+  it("authenticates its holder as its owner with either SCRAM mechanism until it expires", () => {
     const sim = secured(1);
     const alice = user(sim, "alice", "hers");
     const { tokenId, hmac } = made(alice);
@@ -118,7 +119,7 @@ describe("a delegation token", () => {
     assert.deepEqual(typeof left === "string" ? left : left.tokens, [], "expired ones are removed");
   });
 
-  it("is seen, renewed and ended by whom it concerns", () => {
+  it("can be described, renewed and expired only by authorized users", () => {
     const sim = secured(2);
     const [alice, bob] = [user(sim, "alice", "hers"), user(sim, "bob", "his")];
     const admin = user(sim, "admin", "a");

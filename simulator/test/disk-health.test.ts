@@ -6,7 +6,7 @@ import { Producer } from "../../clients/node/src/producer.ts";
 import type { NodeReport } from "../../src/node/node-report.ts";
 import { SimCluster } from "../../test/support/sim-cluster.ts";
 
-it("names a disk that hangs, until it answers again", () => {
+it("reports a hanging disk until it responds again", () => {
   const settings = { "log.dirs": "/data,/second", "gofka.flush.policy": "group" };
   const cluster = new SimCluster({ nodes: 3, settings });
   const client = cluster.client(1);

@@ -1,6 +1,6 @@
-// A disk that stands still for two seconds, under more than the node may take: what needs it waits, all
-// else is answered as on any other day, and what is taken in stays within its bound. Time is virtual, so
-// the bounds are exact.
+// A disk hangs for two seconds while the node is overloaded. Requests that need the disk wait, all
+// others are served as usual, and buffered bytes stay within their limit. Time is virtual, so the
+// bounds are exact.
 
 import assert from "node:assert/strict";
 import { describe, it } from "node:test";
@@ -33,7 +33,7 @@ import { SimCluster } from "../../test/support/sim-cluster.ts";
 
 const STALL_MS = 2_000;
 const BOUND_BYTES = 1024 * 1024;
-/** From one worker of a simulated node to another, now and then (`sim/links.ts`). */
+/** Longest delay between two workers of a simulated node (`twins/links.ts`). */
 const CROSSING_MS_MAX = 21;
 const PRODUCERS = 20;
 const REQUESTS = 20;
@@ -51,7 +51,7 @@ const api = {
   heartbeat: { request: HeartbeatRequest, response: HeartbeatResponse },
 };
 
-/** What is read is in the system's cache. */
+/** Reads are served from the page cache. */
 const stillness = (syncsAlone: boolean) => ({ below: "/data", syncsAlone, readsGoOn: true });
 
 class Stage {
@@ -70,7 +70,7 @@ class Stage {
         "socket.request.max.bytes": String(BOUND_BYTES / 4),
       },
     });
-    // It stands still when it is told to, and not by chance.
+    // Turn off random stalls, so that the disk hangs only on request.
     for (const { disk } of this.cluster.world.nodes) {
       disk.options = { ...disk.options, stallsPerMille: 0 };
     }
@@ -95,7 +95,7 @@ class Stage {
     return this.cluster.ask(this.prober, api.heartbeat, heartbeat).errorCode;
   }
 
-  /** Something to read in both topics, and a coordinator. */
+  /** Writes records to both topics and waits for a coordinator. */
   fill(): void {
     this.cluster.until("there is a coordinator", () => {
       this.cluster.ask(this.prober, api.find, { coordinatorKeys: ["group"] });
@@ -142,7 +142,7 @@ class Stage {
     return answer.topics[0]!.partitions[0]!;
   }
 
-  /** How long each question takes, in virtual milliseconds. */
+  /** Returns the duration of each request in virtual milliseconds. */
   probe(): Times {
     const { cluster, prober } = this;
     const timed = (ask: () => void): number => {
@@ -170,7 +170,7 @@ class Stage {
 
 type Times = Record<string, number>;
 
-/** The longest of each. */
+/** Returns the maximum for each request. */
 function longest(all: readonly Times[]): Times {
   const times: Times = {};
   for (const each of all) {
@@ -181,11 +181,11 @@ function longest(all: readonly Times[]): Times {
 
 const TIMES_MAX = 3;
 
-describe("a disk that stands still for two seconds", () => {
+describe("a disk that hangs for two seconds", () => {
   for (const workers of [1, 2]) {
     for (const syncsAlone of [true, false]) {
       const what = syncsAlone ? "syncs" : "all but reads";
-      it(`lets ${what} wait and nothing else, with ${workers} worker${workers === 1 ? "" : "s"}`, () => {
+      it(`blocks only ${what}, with ${workers} worker${workers === 1 ? "" : "s"}`, () => {
         const stage = new Stage(1, workers);
         const { cluster } = stage;
         stage.fill();
@@ -225,7 +225,7 @@ describe("a disk that stands still for two seconds", () => {
     }
   }
 
-  it("does not cost the one that leads its place, nor keep others from answering", () => {
+  it("doesn't unseat the leader or keep other nodes from responding", () => {
     const stage = new Stage(3);
     const { cluster } = stage;
     const before = stage.quorum();

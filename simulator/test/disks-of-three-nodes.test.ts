@@ -64,7 +64,7 @@ class Stage {
     return answer.topics[0]!.partitions.toSorted((a, b) => a.partitionIndex - b.partitionIndex);
   }
 
-  /** The node that leads the metadata, and another one. */
+  /** Returns the metadata leader and one follower. */
   controllers(): { readonly leader: number; readonly follower: number } {
     const topics = [{ topicName: "__cluster_metadata", partitions: [{ partitionIndex: 0 }] }];
     const answer = this.cluster.ask(this.#client, quorum, { topics });
@@ -72,7 +72,9 @@ class Stage {
     return { leader, follower: (leader % 3) + 1 };
   }
 
-  /** One record to each of the first partitions; how long it takes until all are acknowledged. */
+  /**
+   * Writes one record to each of the first partitions. Returns the time until all are acknowledged.
+   */
   write(partitions = this.#partitions): number {
     const fromMs = this.cluster.nowMs;
     this.cluster.until("all records are acknowledged", this.begin(partitions).isDone);
@@ -94,7 +96,7 @@ class Stage {
     };
   }
 
-  /** Stops the node in good order and waits until it is down. */
+  /** Stops the node cleanly and waits until it's down. */
   stop(nodeId: number): void {
     const node = this.cluster.node(nodeId);
     node.stop(5_000, () => {});
@@ -113,7 +115,7 @@ class Stage {
     this.cluster.until(`node ${nodeId} is in sync`, isInSync, withinMs);
   }
 
-  /** Number of the topic's partitions that lie in a directory of the node. */
+  /** Returns the number of the topic's partitions in one of the node's directories. */
   countIn(nodeId: number, directory: string): number {
     const { disk } = this.cluster.node(nodeId);
     const indexes = Array.from({ length: this.#partitions }, (_, index) => index);
@@ -130,7 +132,7 @@ class Stage {
     return offset!;
   }
 
-  /** Partitions that have the node among their leaders, in-sync or offline replicas. */
+  /** Counts the partitions in which the node is the leader, in sync, or offline. */
   countsOf(nodeId: number) {
     const all = this.partitions();
     return {
@@ -143,23 +145,24 @@ class Stage {
 
 const PARTITIONS = 60;
 
-describe("one of two disks of a node that fails", () => {
+describe("a failure of one of a node's two disks", () => {
   for (const [workers, who] of [
     [1, "follower"],
     [2, "leader"],
   ] as const) {
-    it(`costs producers less than a second (${workers} workers, the metadata's ${who})`, () => {
+    it(`delays producers for less than a second (${workers} workers, metadata ${who})`, () => {
       const stage = new Stage(PARTITIONS, { workers });
       const { [who]: victim } = stage.controllers();
       stage.cluster.node(victim).disk.failsBelow = SECOND;
-      // Only a few partitions notice by themselves.
+      // Only a few partitions detect the failure themselves.
       assert.ok(stage.write(4) < 1_000);
       stage.cluster.until("it is reported", () => stage.countsOf(victim).offline > 0, 1_000);
       const half = PARTITIONS / 2;
       const { inSync, offline } = stage.countsOf(victim);
       assert.deepEqual({ inSync, offline }, { inSync: half, offline: half });
       assert.ok(stage.write() < 1_000);
-      // Without new records a failed replica lacks nothing, and has to stay out all the same.
+      // Without new records the failed replica isn't behind, but it must stay out of the in-sync
+      // set.
       stage.cluster.pass(60_000);
       assert.equal(stage.countsOf(victim).inSync, half);
       assert.ok(stage.write() < 1_000);
@@ -168,11 +171,11 @@ describe("one of two disks of a node that fails", () => {
   }
 });
 
-describe("a disk that is full", () => {
+describe("a full disk", () => {
   const full = { below: SECOND, hasReserve: true };
 
   for (const who of ["leader", "follower"] as const) {
-    it(`has other replicas lead within a second, and is in sync again when it has room (${who})`, () => {
+    it(`moves leaders within a second, and catches up once it has room (${who})`, () => {
       const stage = new Stage(PARTITIONS);
       const { [who]: victim } = stage.controllers();
       const { disk } = stage.cluster.node(victim);
@@ -190,7 +193,7 @@ describe("a disk that is full", () => {
   }
 
   for (const who of ["leader", "follower"] as const) {
-    it(`has other replicas lead within a second if even the metadata has no room (${who})`, () => {
+    it(`moves leaders within a second even if the metadata has no room (${who})`, () => {
       const stage = new Stage(12, { hasAside: true, settings: { "log.dirs": FIRST } });
       const { [who]: victim } = stage.controllers();
       const { disk } = stage.cluster.node(victim);
@@ -203,7 +206,7 @@ describe("a disk that is full", () => {
     });
   }
 
-  it("keeps its partitions if all replicas are full, and records are taken once two of three have room", () => {
+  it("keeps its leaders if all replicas are full, and accepts records once two of three have room", () => {
     const stage = new Stage(PARTITIONS);
     for (const nodeId of [1, 2, 3]) stage.cluster.node(nodeId).disk.fullBelow = full;
     const writing = stage.begin();
@@ -230,7 +233,7 @@ describe("a disk that hangs", () => {
   for (const { below, syncsAlone = false, ...config } of cases) {
     for (const who of ["leader", "follower"] as const) {
       const about = JSON.stringify({ below, syncsAlone, ...config });
-      it(`costs producers less than five seconds (the metadata's ${who}, ${about})`, () => {
+      it(`delays producers for less than five seconds (metadata ${who}, ${about})`, () => {
         const stage = new Stage(12, config);
         const { [who]: victim } = stage.controllers();
         const { disk } = stage.cluster.node(victim);
@@ -247,7 +250,7 @@ describe("a disk that hangs", () => {
   }
 
   for (const below of [FIRST, SECOND]) {
-    it(`moves no leader if it stalls for a second, again and again (${below})`, () => {
+    it(`moves no leader when it repeatedly stalls for a second (${below})`, () => {
       const stage = new Stage(12, { hasAside: true });
       const before = stage.partitions();
       for (let stalls = 0; stalls < 12; stalls++) {
@@ -262,7 +265,7 @@ describe("a disk that hangs", () => {
     });
   }
 
-  it("doesn't keep the cluster from creating topics if it is the controller's", () => {
+  it("doesn't block topic creation when it's on the controller", () => {
     const stage = new Stage(12, { hasAside: true });
     const { leader: victim, follower } = stage.controllers();
     stage.cluster.node(victim).disk.standsStill = { below: FIRST, syncsAlone: false };
@@ -289,7 +292,7 @@ describe("a disk that hangs", () => {
 });
 
 describe("a directory that is deleted under a running node", () => {
-  it("is noticed within a second, though nothing is written", () => {
+  it("is detected within a second, even without writes", () => {
     const stage = new Stage(12);
     stage.cluster.node(2).disk.replaceDirectory(SECOND, null, prng);
     stage.cluster.pass(1_000);
@@ -299,8 +302,8 @@ describe("a directory that is deleted under a running node", () => {
   });
 });
 
-describe("one of two disks that is replaced", () => {
-  it("is filled again, and its replicas count as being on it", () => {
+describe("a replacement for one of two disks", () => {
+  it("is refilled, and its replicas are assigned to it", () => {
     const stage = new Stage(12);
     stage.stop(2);
     const { disk } = stage.cluster.node(2);
@@ -316,8 +319,8 @@ describe("one of two disks that is replaced", () => {
   });
 });
 
-describe("a directory that is taken out of log.dirs", () => {
-  it("has its replicas copied to the other one, and its old copies set aside when it is back", () => {
+describe("a directory that is removed from log.dirs", () => {
+  it("has its replicas copied to the other directory, and its old copies set aside when it returns", () => {
     const stage = new Stage(12);
     stage.stop(2);
     stage.start(2, [FIRST]);
@@ -331,8 +334,11 @@ describe("a directory that is taken out of log.dirs", () => {
   });
 });
 
-describe("an older copy of a node", () => {
-  /** Node 3 misses ten records, and node 1 forgets them: only node 2 has them, and knows that 3 is behind. */
+describe("a node restored from an older copy", () => {
+  /**
+   * Node 3 misses ten records and node 1 loses them. Only node 2 has them and knows that node 3 is
+   * behind.
+   */
   function restored(): Stage {
     const stage = new Stage(3);
     stage.stop(1);
@@ -386,7 +392,7 @@ describe("an older copy of a node", () => {
 describe("a partition's folder that is deleted while its node is stopped", () => {
   it("isn't elected as an empty log in place of replicas that have the records", () => {
     const stage = new Stage(1, { settings: { "log.dirs": FIRST } });
-    // Node 2 leaves the in-sync set below min.insync.replicas, and so stays eligible.
+    // Node 2 leaves the in-sync set below min.insync.replicas, so it stays eligible.
     for (const nodeId of [1, 2]) stage.stop(nodeId);
     stage.cluster.node(3).kill();
     const disk = new DiskByHand(stage.cluster.node(2).disk.port((_, run) => run()));

@@ -1,4 +1,4 @@
-// A process that stands still hears everything later, in order, and nothing that it had called off.
+// A frozen process receives its events later and in order, except for timers that it has stopped.
 
 import assert from "node:assert/strict";
 import { describe, it } from "node:test";
@@ -17,7 +17,7 @@ function frozenClock() {
 }
 
 describe("a frozen process", () => {
-  it("hears of its timers when it thaws, in order", () => {
+  it("fires its timers in order when it thaws", () => {
     const { scheduler, freezer, clock } = frozenClock();
     const heard: string[] = [];
     clock.startTimer(20, () => heard.push("second"));
@@ -29,7 +29,7 @@ describe("a frozen process", () => {
     assert.deepEqual(heard, ["first", "second"]);
   });
 
-  it("does not hear of a timer that another stops as it thaws", () => {
+  it("skips a timer that an earlier timer stops during the thaw", () => {
     const { scheduler, freezer, clock } = frozenClock();
     const heard: string[] = [];
     const second = clock.startTimer(20, () => heard.push("second"));
@@ -43,7 +43,7 @@ describe("a frozen process", () => {
     assert.deepEqual(heard, ["first"]);
   });
 
-  it("may stand still again before it has heard everything", () => {
+  it("can freeze again before all queued events are delivered", () => {
     const { scheduler, freezer, clock } = frozenClock();
     const heard: string[] = [];
     clock.startTimer(10, () => {

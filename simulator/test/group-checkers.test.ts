@@ -1,4 +1,4 @@
-// What the checkers of groups let pass, and what not.
+// Tests which histories the group checkers accept and reject.
 
 import assert from "node:assert/strict";
 import { describe, it } from "node:test";
@@ -8,7 +8,7 @@ import { GroupHistory } from "../src/workload/groups/history.ts";
 import type { Commit } from "../src/workload/groups/history.ts";
 import { Verdict } from "../src/core/verdict.ts";
 
-describe("committed offsets", () => {
+describe("the committed offset checker", () => {
   function told(offset: number | undefined, askedAtMs: number, commits: readonly Commit[]) {
     const verdict = new Verdict(() => 0);
     const group = new GroupHistory("g");
@@ -19,7 +19,7 @@ describe("committed offsets", () => {
   const commit = (offset: number, sentAtMs: number, settledAtMs: number, outcome = "ok") =>
     ({ offset, sentAtMs, settledAtMs, outcome }) as Commit;
 
-  it("are the last acknowledged, or one under way at that time", () => {
+  it("accepts the last acknowledged commit, or one that was in flight", () => {
     const commits = [commit(5, 0, 1), commit(7, 2, 10)];
     assert.ok(told(5, 1.5, commits));
     assert.ok(told(5, 9, commits));
@@ -31,7 +31,7 @@ describe("committed offsets", () => {
     assert.ok(told(undefined, 0.5, commits));
   });
 
-  it("may be those of a commit without an answer at any time, and of a refused one never", () => {
+  it("accepts a commit without a response at any time, but never a rejected one", () => {
     const commits = [commit(3, 0, 1, "unknown"), commit(5, 2, 3)];
     assert.ok(told(3, 4, commits));
     assert.ok(told(5, 4, commits));
@@ -43,7 +43,7 @@ const isFine = ({ violation }: Verdict): boolean => violation === undefined;
 
 const SESSION_MS = 1_000;
 
-describe("ownership", () => {
+describe("the ownership checker", () => {
   const t0 = { topic: "t", partition: 0 };
   const member = (memberId: string, generationId: number) => {
     return { memberId, generationId, groupInstanceId: null };
@@ -57,7 +57,7 @@ describe("ownership", () => {
     return { verdict, group, a: checker(), b: checker(), at: (ms: number) => void (nowMs = ms) };
   }
 
-  it("of one partition by two members of a generation is found", () => {
+  it("rejects two owners of a partition in one generation", () => {
     const { verdict, a, b } = stage();
     a.decided(member("a", 1), [], [t0], 0);
     b.decided(member("b", 1), [], [], 0);
@@ -66,7 +66,7 @@ describe("ownership", () => {
     assert.equal(verdict.violation?.invariant, "a partition has one owner in a generation");
   });
 
-  it("may be another's whose session is over: the group may count from 1 again", () => {
+  it("accepts a second owner after the first one's session expires, because generations may restart", () => {
     for (const silentMs of [SESSION_MS, SESSION_MS + 1]) {
       const { verdict, a, b, at } = stage();
       a.decided(member("a", 1), [], [t0], 0);
@@ -78,7 +78,7 @@ describe("ownership", () => {
     }
   });
 
-  it("that begins while another in good standing still holds it is found", () => {
+  it("rejects an assignment while a live member still holds the partition", () => {
     const { verdict, a, b, at } = stage();
     a.decided(member("a", 1), [], [t0], 0);
     a.granted([t0]);
@@ -90,7 +90,7 @@ describe("ownership", () => {
     assert.match(verdict.violation!.invariant, /only when it was given up/);
   });
 
-  it("that begins after the other has given it up, or is out, is as it should be", () => {
+  it("accepts an assignment after the previous owner has released the partition or left", () => {
     const { verdict, a, b, at } = stage();
     a.decided(member("a", 1), [], [t0], 0);
     a.granted([t0]);
@@ -103,7 +103,7 @@ describe("ownership", () => {
     assert.equal(verdict.violation, undefined);
   });
 
-  it("that was decided before the other's, and heard after, is no sign of anything", () => {
+  it("accepts an older assignment that arrives late", () => {
     const { verdict, a, b, at } = stage();
     at(5);
     a.decided(member("a", 2), [], [t0], 4);
@@ -114,10 +114,11 @@ describe("ownership", () => {
     assert.ok(isFine(verdict));
   });
 
-  it("in a group of which nothing was left, and that began anew, is told apart by who asked when", () => {
+  it("uses request times to tell a recreated group from the old one", () => {
     for (const isLateFirst of [true, false]) {
       const { verdict, a, b, at } = stage();
-      // It asks at 5 and stands still; it is out, and nothing is left of the group when the other comes.
+      // The member sends its request at 5 and pauses. It's removed, and the group is deleted before
+      // the other member joins.
       const late = () => a.decided(member("a", 1), [], [t0], 5);
       at(10);
       b.expelled();
@@ -134,14 +135,14 @@ describe("ownership", () => {
     }
   });
 
-  it("of what another has kept into the generation is found", () => {
+  it("rejects assigning a partition that another member kept across the rebalance", () => {
     const { verdict, a, b } = stage();
     a.decided(member("a", 2), [t0], [], 0);
     b.decided(member("b", 2), [], [t0], 0);
     assert.match(verdict.violation!.invariant, /only when it was given up/);
   });
 
-  it("in a generation that came before is found, once something is committed", () => {
+  it("rejects an earlier generation once the group has committed offsets", () => {
     const { verdict, group, a, b, at } = stage();
     a.decided(member("a", 7), [], [t0], 0);
     at(10);

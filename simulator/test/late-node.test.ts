@@ -10,7 +10,7 @@ import { SimCluster } from "../../test/support/sim-cluster.ts";
 
 const metadata = { request: MetadataRequest, response: MetadataResponse };
 
-test("a topic with the default factor gets its third replica, and one with a chosen factor doesn't", () => {
+test("a topic with the default replication factor gets its third replica later, but one with an explicit factor doesn't", () => {
   const settings = { "default.replication.factor": "3" };
   const cluster = new SimCluster({ nodes: 3, settings }, 1, [3]);
   const client = cluster.client(1);
@@ -27,7 +27,7 @@ test("a topic with the default factor gets its third replica, and one with a cho
   cluster.until("the topics are created", () => isCreated);
   assert.match(inSync("default"), /^(1,1|2,2)$/);
 
-  // The wish outlives the controller that noted it.
+  // The pending replica must survive a controller restart.
   for (const nodeId of [1, 2]) cluster.node(nodeId).kill();
   for (const node of cluster.world.nodes) node.start();
   cluster.pass(10_000);

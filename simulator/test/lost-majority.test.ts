@@ -119,7 +119,7 @@ class Stage {
 }
 
 describe("two of three voters that start with empty disks", () => {
-  it("don't begin a cluster of their own once they have heard the survivor", () => {
+  it("don't form their own cluster after contact with the survivor", () => {
     const stage = new Stage();
     stage.wipe(2, 3);
     stage.cluster.pass(5_000);
@@ -181,7 +181,7 @@ describe("recovery from a lost majority", () => {
     });
   }
 
-  it("names partitions that were behind or have no replica left", () => {
+  it("lists partitions that were behind or have no replica left", () => {
     const stage = new Stage();
     stage.create("single", 1);
     let isStopped = false;
@@ -254,7 +254,7 @@ describe("recovery from a lost majority", () => {
     assert.deepEqual(stage.recordsOnceWell(), [10, 10, 10]);
   });
 
-  it("can be repeated after a power cut at any step", () => {
+  it("can be retried after a power cut at any step", () => {
     for (let operations = 0, isDone = false; !isDone; operations += 2) {
       const stage = new Stage();
       stage.cluster.pass(60_000);
@@ -275,7 +275,7 @@ describe("recovery from a lost majority", () => {
     }
   });
 
-  it("is refused while a majority remains, and for nodes that can't be lost", () => {
+  it("is rejected while a majority remains, and for nodes that can't be lost", () => {
     const stage = new Stage();
     stage.cluster.node(1).kill();
     const refusal = (lost: readonly number[]): string => {

@@ -1,5 +1,5 @@
-// A node that stands still for longer than its members' sessions, and goes on: timers run first, and then
-// it reads what has arrived meanwhile. Nobody is out of a group for it.
+// A node pauses for longer than its group members' session timeout. On resuming, its timers fire
+// before it reads the queued heartbeats. No member may be removed because of that.
 
 import assert from "node:assert/strict";
 import { describe, it } from "node:test";
@@ -43,7 +43,7 @@ function member(cluster: SimCluster, protocol: Protocol): ClusterClient {
   return client;
 }
 
-/** Who is in the group, and in which generation; undefined while it is not settled. */
+/** Returns the group's members and generation, or undefined while it's rebalancing. */
 function portrait(cluster: SimCluster, protocol: Protocol): string[] | undefined {
   const client = cluster.client(1);
   try {
@@ -63,10 +63,10 @@ function portrait(cluster: SimCluster, protocol: Protocol): string[] | undefined
   }
 }
 
-describe("a node that stands still", () => {
+describe("a paused node", () => {
   for (const protocol of ["classic", "consumer"] as const) {
     for (const workers of [1, 3]) {
-      it(`keeps its members, ${protocol} protocol, ${workers} workers`, () => {
+      it(`keeps its group members (${protocol} protocol, ${workers} workers)`, () => {
         const cluster = new SimCluster({
           nodes: 1,
           workers,
@@ -83,7 +83,7 @@ describe("a node that stands still", () => {
           cluster.pass(2 * SESSION_MS);
           assert.deepEqual(portrait(cluster, protocol), before, `after ${standsMs} ms`);
         }
-        // Who is really gone is found all the same.
+        // A member that really died is still detected.
         members[0]!.life.end();
         cluster.node(1).pause();
         cluster.pass(60_000);
@@ -95,11 +95,11 @@ describe("a node that stands still", () => {
   }
 });
 
-describe("three nodes that stand still", () => {
+describe("three paused nodes", () => {
   const metadataApi = { request: MetadataRequest, response: MetadataResponse };
   const timeout = { "broker.session.timeout.ms": "3000", "broker.heartbeat.interval.ms": "1000" };
 
-  it("keep their leaders when all go on, as on a machine that was suspended", () => {
+  it("keep their leaders when they all resume, as after a suspended machine wakes", () => {
     const cluster = new SimCluster({ nodes: 3, settings: timeout });
     cluster.createTopic(cluster.client(1), "orders", 3);
     const asker = cluster.client(1);

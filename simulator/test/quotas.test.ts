@@ -1,5 +1,5 @@
-// Simulated nodes whose clients share a quota, over one to four workers that share nothing: whatever the sizes of
-// requests and however often clients come anew, what passes is the limit.
+// Clients share a quota on a simulated node with one to four workers. Throughput must match the
+// limit, regardless of request sizes and reconnects.
 
 import assert from "node:assert/strict";
 import { describe, it } from "node:test";
@@ -21,11 +21,11 @@ const BURST_MS = 2_000;
 const MEASURED_MS = 30_000;
 const quotasApi = { request: AlterClientQuotasRequest, response: AlterClientQuotasResponse };
 
-/** Holds what passes against the limit, at every moment. */
+/** Continuously checks the throughput against the limit. */
 class RateChecker {
   readonly #nowMs: () => number;
   readonly #beganMs: number;
-  /** Each connection may have one request answered before it has to pause. */
+  /** Each connection may complete one request before it's throttled. */
   slackBytes = 0;
   bytes = 0;
 
@@ -84,7 +84,7 @@ class QuotaWorld {
     return new Cluster(this.sim.ports, options);
   }
 
-  /** Share of the limit, once what was saved up is gone. */
+  /** Returns throughput as a fraction of the limit, after the burst allowance is used up. */
   measure(): number {
     this.sim.scheduler.runFor(2 * BURST_MS);
     const before = this.rate.bytes;
@@ -92,7 +92,7 @@ class QuotaWorld {
     return (1000 * (this.rate.bytes - before)) / (MEASURED_MS * LIMIT);
   }
 
-  /** Writes without a pause; now and then as a new client. */
+  /** Produces continuously, and sometimes reconnects as a new client. */
   produce(index: number): void {
     const cluster = this.connect();
     const producer = new Producer(cluster, { idempotent: false, inFlightMax: 1 });
@@ -110,7 +110,7 @@ class QuotaWorld {
     send();
   }
 
-  /** Reads the same again and again. */
+  /** Fetches the same records repeatedly. */
   read(index: number): void {
     const partitionMaxBytes = this.prng.pick([5_000, 30_000]);
     this.rate.slackBytes += 2 * partitionMaxBytes;
@@ -121,7 +121,7 @@ class QuotaWorld {
     fetcher.assign("t", index, 0);
   }
 
-  /** Something to read, before anybody has to keep to anything. */
+  /** Writes records to read later, before the quota applies. */
   fill(): void {
     const producer = new Producer(this.connect(), {});
     let missing = 30 * this.clients;
@@ -148,7 +148,7 @@ function read(seed: number): number {
 
 describe("simulated clients with a quota", () => {
   for (const [name, run] of Object.entries({ produced, read })) {
-    it(`have ${name} what they may within 5 %, on any number of workers`, () => {
+    it(`have ${name} within 5% of their quota, on any number of workers`, () => {
       for (let seed = 1; seed <= 4; seed++) {
         const share = run(seed);
         assert.ok(Math.abs(share - 1) < 0.05, `seed ${seed}: ${share}`);
@@ -156,18 +156,18 @@ describe("simulated clients with a quota", () => {
     });
   }
 
-  it("go on after the node was killed, which has forgotten what they owed", () => {
+  it("continue after the node is killed and forgets their usage", () => {
     const world = new QuotaWorld(5, "producer_byte_rate");
     for (let index = 0; index < world.clients; index++) world.produce(index);
     world.sim.scheduler.runFor(5_000);
     world.sim.killAndStart();
-    // They have saved up once more.
+    // The restart gives them a new burst allowance.
     world.rate.slackBytes += (LIMIT * BURST_MS) / 1000;
     const share = world.measure();
     assert.ok(Math.abs(share - 1) < 0.05, `${share}`);
   });
 
-  it("would have more if workers did not tell each other", (t) => {
+  it("exceed it if workers don't share their usage", (t) => {
     t.mock.method(Allowances.prototype, "usedElsewhere", () => {});
     assert.throws(() => {
       for (let seed = 1; seed <= 3; seed++) assert.ok(produced(seed) < 1.05);

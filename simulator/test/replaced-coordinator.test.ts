@@ -1,5 +1,5 @@
-// A group's coordinator in whose place there is another one, and which has not heard of that. What it knows of offsets is
-// old: who began a transaction from there would write again what has been committed.
+// A group coordinator that has been replaced and doesn't know it has stale offsets. A transaction
+// that started from them would duplicate committed records.
 
 import assert from "node:assert/strict";
 import { test } from "node:test";
@@ -19,7 +19,7 @@ import { SimCluster } from "../../test/support/sim-cluster.ts";
 const findApi = { request: FindCoordinatorRequest, response: FindCoordinatorResponse };
 const offsetsApi = { request: OffsetFetchRequest, response: OffsetFetchResponse };
 
-/** Three nodes, a group that has read up to 1, and how to go on with it. */
+/** Starts three nodes and a group that has committed offset 1. */
 function stage() {
   const settings = { "offsets.topic.replication.factor": "3" };
   const cluster = new SimCluster({ nodes: 3, settings });
@@ -43,7 +43,7 @@ function stage() {
   const finding = { keyType: 0, coordinatorKeys: ["g"] };
   const coordinatorId = cluster.ask(client, findApi, finding).coordinators[0]!.nodeId;
   const reader = cluster.client(coordinatorId);
-  /** Asks the first coordinator; what it gives hears the answer. */
+  /** Sends OffsetFetch to the first coordinator. Returns a function that waits for the response. */
   const read = (requireStable = false): (() => string) => {
     const groups = [{ groupId: "g", topics: null }];
     let told: string | undefined;
@@ -61,7 +61,7 @@ function stage() {
   return { cluster, coordinatorId, commit, read };
 }
 
-test("a coordinator that stood still tells of no offsets before it has asked who leads by now", () => {
+test("a coordinator that was paused returns no offsets until it confirms that it still leads", () => {
   const { cluster, coordinatorId, commit, read } = stage();
   cluster.node(coordinatorId).pause();
   commit(2);
@@ -71,12 +71,12 @@ test("a coordinator that stood still tells of no offsets before it has asked who
   assert.equal(first(), `error ${ErrorCode.NOT_COORDINATOR}`);
 });
 
-test("a coordinator that is cut off tells of no offsets to who needs the latest", () => {
+test("a partitioned coordinator returns no offsets to a request that requires stable ones", () => {
   const { cluster, coordinatorId, commit, read } = stage();
   assert.equal(read(true)(), "offset 1");
   cluster.cutOff(coordinatorId, 60_000);
   commit(2);
   assert.equal(read(true)(), `error ${ErrorCode.NOT_COORDINATOR}`);
-  // Others hear what it knows, as of every coordinator of Kafka.
+  // Other requests get its stale offsets, as in Kafka.
   assert.equal(read()(), "offset 1");
 });

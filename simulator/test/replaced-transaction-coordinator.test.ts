@@ -21,7 +21,7 @@ const metadataApi = { request: MetadataRequest, response: MetadataResponse };
 const transactionalId = "billing";
 const TOPIC = "orders";
 
-it("a coordinator that is cut off sends a producer with a later epoch elsewhere", () => {
+it("a partitioned coordinator redirects a producer that has a newer epoch", () => {
   const cluster = new SimCluster({
     nodes: 3,
     settings: {

@@ -1,4 +1,4 @@
-// What the checker of replicas makes of a disk that is lost while its node is joining the in-sync set.
+// Tests the replica checker with a disk that is lost while its node joins the in-sync set.
 
 import assert from "node:assert/strict";
 import { describe, it } from "node:test";
@@ -45,7 +45,7 @@ const registered = (brokerId: number, directoryId: string): MetadataRecord =>
     logDirs: [directoryId],
   });
 
-/** A node's disk, with the first record of the partition or without. */
+/** Creates a node's disk, with or without the partition's first record. */
 function diskOf(nodeId: number, directoryId: string, hasRecord: boolean): SimDisk {
   const { sim, start } = benchOf(nodeId);
   const { run } = start();
@@ -64,7 +64,7 @@ function diskOf(nodeId: number, directoryId: string, hasRecord: boolean): SimDis
   return sim;
 }
 
-/** Three nodes, of which the third is not in sync, and lacks the record that the others have acknowledged or not. */
+/** Three nodes. The third is out of sync, and may lack the record that the others acknowledged. */
 class Stage {
   readonly disks: readonly SimDisk[][];
   readonly #image = new MetadataImage();
@@ -129,7 +129,7 @@ class Stage {
 }
 
 describe("a replica that joins the in-sync set", () => {
-  it("has what is acknowledged, or the checker says so", () => {
+  it("must have all acknowledged records", () => {
     const able = new Stage(true);
     able.thirdJoins();
     assert.equal(able.broken, undefined);
@@ -138,14 +138,14 @@ describe("a replica that joins the in-sync set", () => {
     assert.equal(lacking.broken, JOINS);
   });
 
-  it("may lose its disk before that is committed", () => {
+  it("may lose its disk before the change is committed", () => {
     const stage = new Stage(true);
     stage.thirdLosesDisk();
     stage.thirdJoins();
     assert.equal(stage.broken, undefined);
   });
 
-  it("must have it on its new disk once it is registered with that", () => {
+  it("must have the records on its new disk once it has registered with it", () => {
     const stage = new Stage(true);
     stage.thirdLosesDisk();
     stage.commit(registered(3, directoryIds.another));

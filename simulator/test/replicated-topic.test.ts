@@ -1,5 +1,6 @@
-// A topic with three replicas while nodes die, stand still and lose each other: whatever was acknowledged
-// with acks=all is there, once and in order, and partitions are led again soon. Time is virtual.
+// A topic with three replicas, while nodes die, pause and get partitioned. Records acknowledged
+// with acks=all must appear once and in order, and partitions must get new leaders quickly. Time is
+// virtual.
 
 import assert from "node:assert/strict";
 import { describe, it } from "node:test";
@@ -15,14 +16,14 @@ import { SimCluster } from "../../test/support/sim-cluster.ts";
 const fetchApi = { request: FetchRequest, response: FetchResponse };
 const TOPIC = "replicated";
 const PARTITIONS = 3;
-/** Of a node that is killed; the others notice that its stream has closed. */
+/** Failover time after a kill, which the other nodes detect by its closed stream. */
 const LED_AGAIN_WITHIN_MS = 2_000;
 
 class Stage {
   readonly cluster: SimCluster;
   readonly producer: Producer;
   readonly #client: ClusterClient;
-  /** What every partition is to have in the end, once and in order. */
+  /** Values that every partition must end up with, once and in order. */
   readonly sent: string[] = [];
   failed = 0;
 
@@ -37,12 +38,12 @@ class Stage {
     });
     this.cluster.until("the topic is made", () => code !== undefined);
     assert.equal(code, ErrorCode.NONE);
-    // From now on the client knows of all nodes.
+    // This makes the client learn about all nodes.
     this.leaderOf(0);
     this.producer = new Producer(this.#client.cluster, { lingerMs: 1, attemptsMax: 1_000 });
   }
 
-  /** One record to each partition. */
+  /** Sends one record to each partition. */
   send(): void {
     const value = `record ${this.sent.length}`;
     this.sent.push(value);
@@ -54,7 +55,7 @@ class Stage {
     }
   }
 
-  /** Until all that was sent is answered; how long that takes. */
+  /** Waits until all records are acknowledged. Returns the time that took. */
   allAcked(): number {
     const fromMs = this.cluster.nowMs;
     this.cluster.until("everything is acknowledged", () => this.producer.pending() === 0);
@@ -62,7 +63,7 @@ class Stage {
     return this.cluster.nowMs - fromMs;
   }
 
-  /** A record to each partition every few milliseconds. */
+  /** Sends a record to each partition every few milliseconds. */
   sendFor(spanMs: number): void {
     const untilMs = this.cluster.nowMs + spanMs;
     while (this.cluster.nowMs < untilMs) {
@@ -79,7 +80,7 @@ class Stage {
     return cluster.topic(TOPIC)?.partitions.get(index)?.leaderId ?? -1;
   }
 
-  /** One that knows the topic, and who leads it at present. */
+  /** Returns a client that knows the topic and its current leaders. */
   reader(): ClusterClient {
     const client = this.cluster.client(1);
     let isKnown = false;
@@ -88,7 +89,9 @@ class Stage {
     return client;
   }
 
-  /** A fetch of the first partition, from whomever; then what came of it. */
+  /**
+   * Fetches the first partition from the given node. Returns a function that waits for the result.
+   */
   read({ cluster }: ClusterClient, nodeId: number): () => number {
     const { topicId } = cluster.topic(TOPIC)!;
     const partitions = [{ partition: 0, fetchOffset: 0, partitionMaxBytes: 1_000_000 }];
@@ -104,7 +107,7 @@ class Stage {
     };
   }
 
-  /** All records of each partition, as a consumer gets them. */
+  /** Asserts that a consumer reads exactly the sent records from each partition. */
   mustHaveAll(): void {
     const found: string[][] = Array.from({ length: PARTITIONS }, () => []);
     const [{ name } = { name: "" }] = this.cluster.world.nodes.filter(
@@ -129,14 +132,14 @@ class Stage {
 }
 
 describe("a topic with three replicas", () => {
-  it("takes records, and gives them back", () => {
+  it("accepts records and returns them", () => {
     const stage = new Stage();
     for (let round = 0; round < 20; round++) stage.send();
     stage.allAcked();
     stage.mustHaveAll();
   });
 
-  it("has all that was acknowledged after its leader was killed", () => {
+  it("keeps all acknowledged records after its leader is killed", () => {
     const stage = new Stage();
     for (let round = 0; round < 20; round++) stage.send();
     stage.allAcked();
@@ -149,7 +152,7 @@ describe("a topic with three replicas", () => {
     stage.mustHaveAll();
   });
 
-  it("keeps every record, once and in order, while one leader after the other is killed", () => {
+  it("keeps every record, once and in order, while leaders are killed one after another", () => {
     const stage = new Stage();
     for (let round = 0; round < 9; round++) {
       stage.sendFor(300);
@@ -164,7 +167,7 @@ describe("a topic with three replicas", () => {
     stage.mustHaveAll();
   });
 
-  it("is not served by a leader that stood still while others led", () => {
+  it("isn't served by a leader that was replaced while paused", () => {
     const stage = new Stage();
     stage.sendFor(100);
     stage.allAcked();
@@ -182,7 +185,7 @@ describe("a topic with three replicas", () => {
     ["refused where others lead by now", 10_000, ErrorCode.NOT_LEADER_OR_FOLLOWER],
     ["served where nobody has taken its place", 1_500, ErrorCode.NONE],
   ] as const) {
-    it(`waits for a leader that stood still to ask who leads: ${what}`, () => {
+    it(`waits for a leader that was paused to confirm its leadership: ${what}`, () => {
       const stage = new Stage();
       stage.sendFor(100);
       stage.allAcked();
@@ -191,7 +194,7 @@ describe("a topic with three replicas", () => {
       assert.equal(stage.read(reader, leaderId)(), ErrorCode.NONE);
       stage.cluster.node(leaderId).pause();
       stage.cluster.pass(standsMs);
-      // It comes while the node stands still, and is the first thing that it reads.
+      // The request arrives during the pause, so the node reads it first.
       const first = stage.read(reader, leaderId);
       stage.cluster.pass(10);
       stage.cluster.node(leaderId).resume();
@@ -203,7 +206,7 @@ describe("a topic with three replicas", () => {
     });
   }
 
-  it("is led by another node when its leader cannot write its log any more", () => {
+  it("gets a new leader when the current one can't write its log", () => {
     const stage = new Stage();
     stage.sendFor(100);
     stage.allAcked();

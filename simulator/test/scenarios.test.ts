@@ -11,7 +11,7 @@ const scenarios = readdirSync(directory).map((file) => {
   return { file, ...readScenario(readFileSync(new URL(file, directory), "utf8")) };
 });
 
-describe("scenarios shrunk from worlds of several nodes", () => {
+describe("scenarios shrunk from cluster worlds", () => {
   for (const { file, bug: name, breaks, plan } of scenarios) {
     it(`${file}: ${name === undefined ? "once broke" : "breaks, with the bug planted,"} "${breaks}"`, () => {
       const { violation } = runPlan(plan);
@@ -19,7 +19,7 @@ describe("scenarios shrunk from worlds of several nodes", () => {
       if (name === undefined) return;
       const bug = clusterBugs.find((each) => each.name === name);
       assert.ok(bug !== undefined, `there is no planted bug ${name}`);
-      // With the code around it the moments of a schedule move: then it is another that breaks.
+      // Code changes shift a schedule's timing, so fall back to other seeds.
       const seeds = [plan.config.seed, ...Array.from({ length: SEEDS_MAX }, (_, at) => at + 1)];
       const broken = seeds.some((seed) => {
         const { violation } = runPlan({ ...plan, config: { ...plan.config, seed } }, bug);
@@ -29,7 +29,7 @@ describe("scenarios shrunk from worlds of several nodes", () => {
     });
   }
 
-  it("are read as they were written", () => {
+  it("survive a round trip through the file format", () => {
     for (const { file: _, ...scenario } of scenarios) {
       assert.deepEqual(readScenario(scenarioText(scenario)), scenario);
     }
@@ -42,7 +42,7 @@ describe("shrinking", () => {
     return { kind, atMs, client: 0, topic: 0 };
   };
 
-  it("leaves what is needed, and no more", () => {
+  it("keeps only the operations needed for the failure", () => {
     const operations = Array.from({ length: 40 }, (_, at) => operation(at));
     const large = { ...plan, operations: [...operations, operation(50, "delete")] };
     let runs = 0;
@@ -59,7 +59,7 @@ describe("shrinking", () => {
     assert.ok(runs < 200, `${runs} runs`);
   });
 
-  it("does not take another broken promise for the same", () => {
+  it("doesn't accept a plan that breaks a different invariant", () => {
     const violation = { invariant: "another", detail: "", atMs: 0 };
     assert.deepEqual(
       shrinkPlan(plan, "wanted", () => violation),

@@ -4,7 +4,7 @@ import { Life } from "../src/core/life.ts";
 import { SimLog } from "../src/twins/log.ts";
 import { Scheduler } from "../src/core/scheduler.ts";
 
-/** The order in which events due at one moment happen. */
+/** Returns the order of events that are due at the same time. */
 function orderOfTies(seed: number): string {
   const scheduler = new Scheduler(seed);
   let order = "";
@@ -14,7 +14,7 @@ function orderOfTies(seed: number): string {
 }
 
 describe("scheduler", () => {
-  it("lets events happen in the order of their deadlines, never early", () => {
+  it("runs events in deadline order, and never early", () => {
     const scheduler = new Scheduler(1);
     const heard: string[] = [];
     for (const delayMs of [30, 10, 0, 20.0004]) {
@@ -28,13 +28,13 @@ describe("scheduler", () => {
     assert.equal(scheduler.nowMs(), 100);
   });
 
-  it("orders events of one moment by the seed", () => {
+  it("orders simultaneous events by the seed", () => {
     const orders = new Set(Array.from({ length: 20 }, (_, seed) => orderOfTies(seed)));
     assert.ok(orders.size > 15, `${orders.size} different orders`);
     assert.equal(orderOfTies(7), orderOfTies(7));
   });
 
-  it("forgets cancelled events", () => {
+  it("skips canceled events", () => {
     const scheduler = new Scheduler(1);
     const event = scheduler.after(5, "never", () => assert.fail("it was cancelled"));
     scheduler.after(1, "cancel", () => scheduler.cancel(event));
@@ -42,7 +42,7 @@ describe("scheduler", () => {
     assert.equal(scheduler.eventsHandled, 1);
   });
 
-  it("runs until a condition holds, or the time is up", () => {
+  it("runs until a condition holds or the time is up", () => {
     const scheduler = new Scheduler(1);
     let count = 0;
     const tick = (): void => {
@@ -61,7 +61,7 @@ describe("scheduler", () => {
     );
   });
 
-  it("has one trace hash per history", () => {
+  it("computes the same trace hash only for the same events", () => {
     const run = (seed: number, extra: boolean): string => {
       const scheduler = new Scheduler(seed);
       const log = new SimLog(scheduler, "node");
@@ -89,7 +89,7 @@ describe("scheduler", () => {
 });
 
 describe("life", () => {
-  it("takes all its events with it", () => {
+  it("drops its pending events when it ends", () => {
     const scheduler = new Scheduler(1);
     const life = new Life(scheduler, "worker");
     let endings = 0;

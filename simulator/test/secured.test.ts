@@ -1,11 +1,11 @@
-// Worlds whose clients log in, and whose nodes show certificates: they are as good as the others.
+// Worlds with client logins and node certificates must hold the same invariants as others.
 
 import assert from "node:assert/strict";
 import { it } from "node:test";
 import { drawCluster } from "../src/worlds/cluster/plan.ts";
 import { runPlan } from "../src/worlds/cluster/run.ts";
 
-it("a world whose clients log in keeps what it answered", () => {
+it("a secured cluster keeps everything that it acknowledged", () => {
   const replication = {
     replicas: 3,
     minInSync: 2,

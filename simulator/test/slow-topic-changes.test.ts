@@ -1,4 +1,5 @@
-// A change of topics that takes longer than the node's request.timeout.ms gets the time that its client allows.
+// A topic change may take longer than the node's request.timeout.ms if the client's timeout allows
+// it.
 
 import assert from "node:assert/strict";
 import { it } from "node:test";
@@ -12,7 +13,7 @@ import { SimCluster } from "../../test/support/sim-cluster.ts";
 const api = { request: CreateTopicsRequest, response: CreateTopicsResponse };
 const NODE_TIMEOUT_MS = 1_000;
 
-// Each node is asked, so the request is both served by the active controller and forwarded to it.
+// Try each node, to cover both the active controller and forwarding.
 for (const nodeId of [1, 2, 3]) {
   it(`CreateTopics of many partitions on slow disks takes as long as its client allows (node ${nodeId})`, () => {
     const settings = { "request.timeout.ms": String(NODE_TIMEOUT_MS) };

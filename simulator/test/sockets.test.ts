@@ -62,7 +62,7 @@ function faultOf(outcome: Outcome<null> | undefined): string {
 }
 
 describe("simulated network", () => {
-  it("delays what crosses a cut wire until it is mended, and loses nothing", () => {
+  it("holds traffic on a cut link until it's repaired, and loses nothing", () => {
     const { scheduler, network, client, received } = joined(1);
     network.cut("client", "server");
     client.write([new Uint8Array(100_000)]);
@@ -86,7 +86,7 @@ describe("simulated network", () => {
     }
   });
 
-  it("leaves connections half-open when a machine loses its power", () => {
+  it("leaves connections half-open when a machine loses power", () => {
     let silent = 0;
     for (let seed = 1; seed <= 20; seed++) {
       const { scheduler, machines, serverLife, client, heard } = joined(seed);
@@ -102,7 +102,7 @@ describe("simulated network", () => {
     assert.ok(silent > 3, `${silent} of 20 were silent for a while`);
   });
 
-  it("is the same network for the same seed", () => {
+  it("behaves identically for the same seed", () => {
     const hashOf = (seed: number): string => {
       const { scheduler, client } = joined(seed);
       client.write([new Uint8Array(50_000)]);

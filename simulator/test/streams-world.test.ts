@@ -1,4 +1,5 @@
-// Applications of streams in worlds where they fail while nodes do: each word counts once, and known bugs are found.
+// Streams applications that fail along with the nodes. Each word must be counted once, and planted
+// bugs must be found.
 
 import assert from "node:assert/strict";
 import { describe, it } from "node:test";
@@ -9,7 +10,7 @@ import { streamsBugs } from "../src/bugs/streams.ts";
 const SEEDS = 3;
 const BUG_SEEDS_MAX = 50;
 
-describe("worlds with an application of streams", () => {
+describe("worlds with a streams application", () => {
   it("count each word once", () => {
     for (let seed = 1; seed <= SEEDS; seed++) {
       const { violation } = runPlan(drawStreamsCluster(seed));
@@ -18,7 +19,7 @@ describe("worlds with an application of streams", () => {
     }
   });
 
-  it("lose no count at least once, when processes stand still", () => {
+  it("lose no counts under at-least-once when processes pause", () => {
     const { provoke } = streamsBugs.find(({ name }) => name === "writes-for-others")!;
     for (let seed = 1; seed <= 2 * SEEDS; seed++) {
       const { violation } = runPlan(drawCluster(seed, provoke));
@@ -28,7 +29,7 @@ describe("worlds with an application of streams", () => {
 
   for (const bug of streamsBugs) {
     it(`find ${bug.name}: ${bug.what}`, (context) => {
-      // With the code around it the world of a seed changes: then another finds it.
+      // Code changes alter a seed's world, so fall back to other seeds.
       const seeds = [bug.seed, ...Array.from({ length: BUG_SEEDS_MAX }, (_, at) => at + 1)];
       const seed = seeds.find((each) => runCluster(each, bug).violation !== undefined);
       assert.ok(seed !== undefined, `not found within ${BUG_SEEDS_MAX} seeds`);

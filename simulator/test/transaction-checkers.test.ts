@@ -20,7 +20,7 @@ function brokenBy(check: (verdict: Verdict) => void): string | undefined {
   return verdict.violation?.invariant;
 }
 
-/** Two partitions with the records of some transactions, offset by offset. */
+/** Builds two partitions from record texts, with consecutive offsets. */
 function shownOf(first: readonly string[], second: readonly string[] = []): Shown[] {
   return [first, second].map((texts, index) => ({
     topic: "money",
@@ -39,11 +39,11 @@ function transferIn(ledger: Ledger, end: "committed" | "aborted" | "unknown" | "
   return texts;
 }
 
-describe("what readers are shown of transactions", () => {
+describe("the transaction checkers", () => {
   const check = (transactions: readonly Transaction[], all: readonly Shown[]) =>
     brokenBy((verdict) => checkTransactions(verdict, transactions, all));
 
-  it("is all of those that were committed and nothing of the others", () => {
+  it("require every committed record, and no others", () => {
     const ledger = new Ledger();
     const [a, b] = transferIn(ledger, "committed");
     const [c, d] = transferIn(ledger, "unknown");
@@ -64,7 +64,7 @@ describe("what readers are shown of transactions", () => {
     }
   });
 
-  it("comes once, in order, and from somebody", () => {
+  it("reject duplicate, reordered and unknown records", () => {
     const ledger = new Ledger();
     const [a, b] = transferIn(ledger, "committed");
     const [c, d] = transferIn(ledger, "committed");
@@ -84,13 +84,13 @@ describe("what readers are shown of transactions", () => {
     assert.equal(broken, "every record read was written");
   });
 
-  it("adds up to nothing", () => {
+  it("require the amounts to add up to zero", () => {
     const sum = (all: readonly Shown[]) => brokenBy((verdict) => checkMoney(verdict, "money", all));
     assert.equal(sum(shownOf(["0.0 -5", "1.0 7"], ["0.1 5", "1.1 -7"])), undefined);
     assert.equal(sum(shownOf(["0.0 -5"], [])), "the sum of money never changes");
   });
 
-  it("is the same for all who read it", () => {
+  it("require all readers to see the same records", () => {
     const all = shownOf(["0.0 1", "1.0 2", "2.0 3"]);
     const earlier = { ...all[0]!, from: 1, to: 2, records: [{ offset: 1, text: "1.0 2" }] };
     const agree = (shown: Shown) => brokenBy((verdict) => checkAgreement(verdict, shown, all));
@@ -101,7 +101,7 @@ describe("what readers are shown of transactions", () => {
     assert.equal(agree({ ...earlier, records: [{ offset: 1, text: "1.0 4" }] }), broken);
   });
 
-  it("has one copy of each record", () => {
+  it("require exactly one copy of each record", () => {
     const money = shownOf(["0.0 1", "1.0 2"]);
     const copied = (texts: readonly string[]) => {
       const copies = shownOf(texts).map((each) => ({ ...each, topic: "copies" }));
@@ -136,7 +136,7 @@ describe("reading committed records", () => {
     return buildBatch([{ key, value: new Uint8Array(6), timestampMs: 0 }], options);
   };
 
-  it("leaves out aborted transactions up to their markers", () => {
+  it("skips aborted transactions up to their markers", () => {
     const bytes = Buffer.concat([
       batch(1, 0, "aborted"),
       batch(2, 1, "committed"),

@@ -1,4 +1,4 @@
-// A simulated node with two data directories, each a disk of its own: one of them stands still, or fails.
+// A simulated node with two data directories on separate disks, one of which hangs or fails.
 
 import assert from "node:assert/strict";
 import { describe, it } from "node:test";
@@ -11,16 +11,16 @@ import { SimulatedNode, simulatedAddress } from "../../test/support/simulated-no
 
 const TOPIC = "orders";
 const SECOND = "/second";
-/** Half of them are more than one worker has syncs in flight. */
+/** Half of this exceeds the number of syncs that one worker has in flight. */
 const PARTITIONS = 12;
 const all = Array.from({ length: PARTITIONS }, (_, index) => index);
-/** Those in the second directory. */
+/** Partitions in the second directory. */
 const odd = all.filter((index) => index % 2 === 1);
 
 /** The topic's even partitions are in the first directory, the odd ones in the second. */
 class World {
   readonly sim: SimulatedNode;
-  /** A connection for each disk: answers on one come in the order of its requests. */
+  /** One connection per disk, because responses on a connection arrive in request order. */
   private readonly producers: readonly Producer[];
 
   constructor(workers: number) {
@@ -47,7 +47,7 @@ class World {
     for (const index of all) this.mustBeTaken(index);
   }
 
-  /** What becomes of a record, and when. */
+  /** Sends a record. The returned object receives its result and latency. */
   send(index: number): { delivery?: DeliveryReport; afterMs?: number } {
     const sent: { delivery?: DeliveryReport; afterMs?: number } = {};
     const sentMs = this.sim.scheduler.nowMs();
@@ -73,10 +73,10 @@ class World {
 }
 
 for (const workers of [1, 2]) {
-  describe(`two disks under a node of ${workers} worker(s)`, () => {
+  describe(`a node with two disks and ${workers} worker(s)`, () => {
     for (const syncsAlone of [true, false]) {
       const what = syncsAlone ? "whose syncs stand still" : "that stands still";
-      it(`one ${what} keeps nobody waiting who is on the other`, () => {
+      it(`doesn't let a disk ${what} delay partitions on the other`, () => {
         const world = new World(workers);
         const quiet = world.p99(0);
         world.sim.disk.standsStill = { below: SECOND, syncsAlone };
@@ -91,13 +91,13 @@ for (const workers of [1, 2]) {
       });
     }
 
-    it("one that fails takes its own partitions along, until it is back and the node starts anew", () => {
+    it("takes a failed disk's partitions offline until the disk is back and the node restarts", () => {
       const world = new World(workers);
       world.sim.disk.failsBelow = SECOND;
       const lost = world.send(1);
       world.sim.until("it is refused", () => lost.delivery !== undefined);
       assert.notEqual(lost.delivery?.kind, "ok");
-      // Long enough for the broker to find out that it is the whole directory.
+      // Long enough for the broker to detect that the whole directory failed.
       world.sim.scheduler.runFor(5_000);
       const neighbour = world.send(3);
       world.sim.until("its neighbour is refused", () => neighbour.delivery !== undefined);
@@ -111,7 +111,7 @@ for (const workers of [1, 2]) {
       for (const index of all) world.mustBeTaken(index);
     });
 
-    it("the one with the metadata log takes the node along", () => {
+    it("exits when the disk with the metadata log fails", () => {
       const world = new World(workers);
       world.sim.disk.failsBelow = "/first";
       world.send(0);

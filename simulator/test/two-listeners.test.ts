@@ -1,4 +1,4 @@
-// A node of two listeners in a simulated world: what clients are told depends on where they came in.
+// A simulated node with two listeners advertises the one that the client connected to.
 
 import assert from "node:assert/strict";
 import { describe, it } from "node:test";
@@ -20,7 +20,7 @@ import { SimMachine, SimSockets } from "../src/twins/sockets.ts";
 
 const metadataApi = { request: MetadataRequest, response: MetadataResponse };
 
-/** Where the node says it is, to a client that came to each of the ports. */
+/** Returns the address that the node advertises on each of the ports. */
 function told(seed: number, ports: readonly number[]): string[] {
   const scheduler = new Scheduler(seed);
   const network = new SimNetwork(scheduler, calmNetwork);
@@ -61,8 +61,8 @@ function told(seed: number, ports: readonly number[]): string[] {
   });
 }
 
-describe("a simulated node of two listeners", () => {
-  it("tells clients of the one they came in by, also where ports are not shared", () => {
+describe("a simulated node with two listeners", () => {
+  it("advertises the listener that the client used, even without port sharing", () => {
     for (let seed = 1; seed <= 8; seed++) {
       assert.deepEqual(told(seed, [9092, 9192]), ["node:9092", "node:9192"], `seed ${seed}`);
     }

@@ -1,6 +1,6 @@
-// Rolling upgrades in simulated worlds: nodes that know `gofka.version` 1 alone are ended in all ways and come back with
-// what today's know, in any order, and some go back in between (ADR 0018). test/released/upgrade.test.ts does it once
-// with nodes of a released version.
+// Rolling upgrades in simulated clusters. Nodes that support only `gofka.version` 1 are stopped in
+// various ways and restart with the current version, in any order. Some are rolled back in between
+// (ADR 0018). test/released/upgrade.test.ts does this once with a released version.
 
 import assert from "node:assert/strict";
 import { test } from "node:test";
@@ -38,7 +38,7 @@ class Upgrade {
     return this.cluster.node(nodeId).state === "up";
   }
 
-  /** It ends somehow, and its next process knows levels up to that one. */
+  /** Stops the node in a random way, and restarts it with support up to the given level. */
   replace(nodeId: number, gofkaVersionMax: number): void {
     const node = this.cluster.node(nodeId);
     const end = this.#prng.below(3);
@@ -54,7 +54,7 @@ class Upgrade {
     this.cluster.until("all nodes are up", () => numbers.every((nodeId) => this.isUp(nodeId)));
   }
 
-  /** What comes of a topic with two replicas, asked of any node. */
+  /** Creates a topic with two replicas through a random node. Returns the error code. */
   replicated(): number {
     const client = this.cluster.client(1 + this.#prng.below(3));
     const plan = { name: `topic ${++this.#topics}`.replace(" ", "-"), partitions: 1 };
@@ -74,7 +74,7 @@ class Upgrade {
 }
 
 for (const seed of [1, 2, 3, 4, 5, 6, 7, 8]) {
-  test(`an upgrade, seed ${seed}`, () => {
+  test(`upgrades a cluster one node at a time (seed ${seed})`, () => {
     const upgrade = new Upgrade(seed);
     const [first, second, last] = upgrade.order() as [number, number, number];
     for (const [nodeId, latest] of [
@@ -94,7 +94,7 @@ for (const seed of [1, 2, 3, 4, 5, 6, 7, 8]) {
     cluster.until("the level rises", () => numbers.every((nodeId) => upgrade.level(nodeId) === 2));
     assert.equal(upgrade.replicated(), ErrorCode.NONE);
 
-    // One that goes back now is ended again and again, and has harmed nothing.
+    // A node that is rolled back now keeps exiting, without damaging anything.
     upgrade.replace(first, 1);
     const { deaths } = cluster.node(first);
     cluster.until("it ends", () => cluster.node(first).deaths > deaths + 1);

@@ -1,5 +1,5 @@
-// The node that leads the metadata is killed, and clients of the others go on asking at once: each request
-// is answered by the next controller, and none says that there was nobody.
+// The metadata leader is killed, and clients immediately send requests to the other nodes. The next
+// controller must serve each request, without an error about a missing controller.
 
 import assert from "node:assert/strict";
 import { describe, it } from "node:test";
@@ -105,7 +105,7 @@ function leaderOf(cluster: SimCluster): number {
   return leaderId;
 }
 
-/** All error codes of an answer, wherever they are. */
+/** Returns all error codes in a response, at any depth. */
 function codesIn(answer: unknown): number[] {
   if (typeof answer !== "object" || answer === null) return [];
   return Object.entries(answer).flatMap(([field, value]) =>
@@ -113,14 +113,14 @@ function codesIn(answer: unknown): number[] {
   );
 }
 
-describe("after its controller was killed, a cluster takes", () => {
+describe("after its controller is killed, a cluster", () => {
   const cluster = new SimCluster({ nodes: 3 });
   cluster.createTopic(cluster.client(1), "old", 3);
 
   const leader = (): number => leaderOf(cluster);
 
   for (const { name, api, body } of requests) {
-    it(`${name} at once`, () => {
+    it(`serves ${name} without an error`, () => {
       const victim = leader();
       const asked = cluster.client((victim % 3) + 1);
       let isConnected = false;
@@ -138,15 +138,15 @@ describe("after its controller was killed, a cluster takes", () => {
   }
 });
 
-describe("a controller that is killed over a request", () => {
-  // How many of these moments lie between the commit and its answer is a matter of the seed.
+describe("a controller that is killed during a request", () => {
+  // The seed decides how many of these delays fall between the commit and the response.
   const cluster = new SimCluster({ nodes: 3 }, 3);
   const createApi = { request: CreateTopicsRequest, response: CreateTopicsResponse };
 
   const codes: number[] = [];
-  /** At once, on the way there, while it is committed, and on the way back. */
+  /** Covers the request in transit, the commit, and the response in transit. */
   for (const afterMs of [0, 0.2, 0.4, 0.6, 0.8, 1, 1.5, 2, 2.5, 3, 3.5, 4, 5]) {
-    it(`${afterMs} ms after it was sent does not make its topic somebody else's`, () => {
+    it(`doesn't cause TOPIC_ALREADY_EXISTS when killed after ${afterMs} ms`, () => {
       const victim = leaderOf(cluster);
       const asked = cluster.client((victim % 3) + 1);
       let isConnected = false;
@@ -173,7 +173,7 @@ describe("a controller that is killed over a request", () => {
     });
   }
 
-  it("is often followed by one that carries it out", () => {
+  it("is often followed by a controller that completes the request", () => {
     const done = codes.filter((code) => code === ErrorCode.NONE);
     assert.ok(done.length > codes.length / 3, codes.join());
   });

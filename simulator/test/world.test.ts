@@ -6,7 +6,7 @@ import { runSeed, transactionalConfigOf } from "../src/worlds/single/run.ts";
 
 const main = fileURLToPath(new URL("../src/main.ts", import.meta.url));
 
-/** What a fresh process says of one seed, without how long it took. */
+/** Runs a seed in a new process. Returns its summary without the duration. */
 function inAnotherProcess(seed: number): string {
   const { stdout, stderr } = spawnSync(process.execPath, [main, "--seed", String(seed)], {
     encoding: "utf8",
@@ -17,7 +17,7 @@ function inAnotherProcess(seed: number): string {
 }
 
 describe("simulated world", () => {
-  it("keeps every promise for some seeds", () => {
+  it("holds every invariant for several seeds", () => {
     for (const seed of [1, 3, 6, 12]) {
       const { violation, records, answers } = runSeed(seed);
       assert.equal(violation, undefined, `seed ${seed}: ${JSON.stringify(violation)}`);
@@ -25,7 +25,7 @@ describe("simulated world", () => {
     }
   });
 
-  it("keeps those of transactions", () => {
+  it("holds the transaction invariants", () => {
     for (const seed of [2, 5, 12, 38]) {
       const { violation, transactions } = runSeed(seed, { config: transactionalConfigOf(seed) });
       assert.equal(violation, undefined, `seed ${seed}: ${JSON.stringify(violation)}`);
@@ -33,24 +33,24 @@ describe("simulated world", () => {
     }
   });
 
-  it("keeps them for seeds that once broke one", () => {
+  it("holds every invariant for seeds that once broke one", () => {
     // 89: a worker died while it waited for its image before it opened its port.
     for (const seed of [89]) assert.equal(runSeed(seed).violation, undefined, `seed ${seed}`);
   });
 
-  it("is the same world for the same seed, in two processes", () => {
+  it("produces the same run for the same seed in two processes", () => {
     const seed = 16;
     assert.equal(inAnotherProcess(seed), inAnotherProcess(seed));
   });
 
-  it("is the same world again in one process", () => {
+  it("produces the same run twice in one process", () => {
     const [first, second] = [runSeed(13), runSeed(13)];
     assert.equal(first.hash, second.hash);
     assert.equal(first.events, second.events);
     assert.notEqual(first.hash, runSeed(14).hash);
   });
 
-  it("forbids the real clock and the real dice while it runs, and allows them again", () => {
+  it("restores the real clock after a run", () => {
     const before = Date.now;
     runSeed(6);
     assert.equal(Date.now, before);

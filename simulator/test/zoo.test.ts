@@ -3,10 +3,15 @@ import { describe, it } from "node:test";
 import { plantedBugs } from "../src/bugs/single-node.ts";
 import { provokingConfigOf, runSeed } from "../src/worlds/single/run.ts";
 
-/** Most take a few; that the power goes in the one wrong moment of a swap may take a hundred. */
+/**
+ * Most bugs need only a few seeds. A power cut at the right moment of a swap can take a hundred.
+ */
 const SEEDS_MAX = 250;
 
-/** Where looking begins, to save a minute: worlds before these have nothing that shows the bug. */
+/**
+ * First seed to try for some bugs. Earlier seeds don't trigger them, and skipping those saves a
+ * minute.
+ */
 const FIRST_SEEDS: Readonly<Record<string, number>> = {
   "ack-before-sync": 25,
   "opened-once": 5,
@@ -33,7 +38,7 @@ describe("planted bugs", () => {
     });
   }
 
-  it("has at least ten of them, each once", () => {
+  it("has at least ten bugs with unique names", () => {
     assert.ok(plantedBugs.length >= 10);
     assert.equal(new Set(plantedBugs.map(({ name }) => name)).size, plantedBugs.length);
   });

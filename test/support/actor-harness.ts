@@ -1,8 +1,7 @@
-// Runs one or several actors on a real worker over ports that a test holds in its hand: a clock that
-// moves only when told, a disk whose operations can be held back or made to fail, links to nowhere.
-// Actors that are not under test are played by puppets: what they hear is noted, and the test
-// answers their calls when it likes. When a method here returns, every turn that could be taken has
-// been taken, so tests need no waiting.
+// Runs actors on a real worker with ports that the test controls: a manual clock, a disk whose
+// operations can be held or failed, and no links. Puppets replace the actors that aren't under
+// test. They record their messages, and the test replies to their calls. Every method runs all
+// possible turns before it returns, so tests never wait.
 
 import { strict as assert } from "node:assert";
 import { inspect } from "node:util";
@@ -32,7 +31,7 @@ import type {
 import { GatedDisk } from "./gated-disk.ts";
 import { VirtualClock } from "./virtual-clock.ts";
 
-/** A call made by the test; `outcome` is set once it is answered. */
+/** A call made by the test. `outcome` is set when the reply arrives. */
 export class Asked<R> {
   outcome: Outcome<R> | undefined;
 
@@ -40,7 +39,7 @@ export class Asked<R> {
     return this.outcome !== undefined;
   }
 
-  /** The answer; fails the test when there is none or it is a fault. */
+  /** The reply. Fails the test if it's missing or a fault. */
   get value(): R {
     assert.ok(this.outcome !== undefined, "not answered yet");
     assert.ok(this.outcome.ok, `answered by a fault: ${inspect(this.outcome)}`);
@@ -48,7 +47,7 @@ export class Asked<R> {
   }
 }
 
-/** Something a puppet heard. */
+/** A message that a puppet received. */
 export type Heard = {
   /** `kind key`, as in "front-door 0". */
   readonly who: string;
@@ -68,7 +67,7 @@ export type Logged = {
 export type HarnessOptions = {
   /** The kinds under test. */
   readonly kinds?: readonly unknown[];
-  /** The kinds that are played: each `[kind, ...keys]`. */
+  /** Actors to replace with puppets, each as `[kind, ...keys]`. */
   readonly puppets?: readonly (readonly [kind: string, ...keys: string[]])[];
   readonly disk?: Disk;
   readonly jobs?: Jobs;
@@ -85,7 +84,7 @@ export class ActorHarness {
   readonly clock = new VirtualClock();
   readonly disk: GatedDisk;
   readonly worker: Worker;
-  /** Everything the puppets heard, in order. */
+  /** All messages that the puppets received, in order. */
   readonly heard: Heard[] = [];
   readonly logged: Logged[] = [];
   /** Set when the worker has ended. */
@@ -129,7 +128,7 @@ export class ActorHarness {
     return asked;
   }
 
-  /** With what settings a puppet was spawned by an actor under test. */
+  /** Returns the settings that an actor under test spawned a puppet with. */
   spawned(kind: string, key: string): unknown {
     return this.settingsOf.get(`${kind} ${key}`);
   }
@@ -138,14 +137,14 @@ export class ActorHarness {
     this.act((out) => out.tell(to, kind, args));
   }
 
-  /** Lets a puppet do something with its outbox. */
+  /** Runs a function with a puppet's outbox. */
   act(act: PuppetAct): void {
     const puppeteer = { kind: PUPPETEER, key: "0" };
     this.worker.askFromOutside(puppeteer, "act", { act }, Infinity, () => {});
     this.mustLive();
   }
 
-  /** Answers the oldest unanswered call of this name that a puppet heard. */
+  /** Replies to the oldest pending call with this name that a puppet received. */
   answer(message: string, value: unknown): void {
     const call = this.unanswered(message)[0];
     assert.ok(call !== undefined, `no puppet holds an unanswered ${message}`);
@@ -159,7 +158,7 @@ export class ActorHarness {
     );
   }
 
-  /** What was heard since the last time this was asked. */
+  /** Removes and returns the received messages, optionally only those with one name. */
   take(message?: string): Heard[] {
     const taken = this.heard.filter((h) => message === undefined || h.message === message);
     for (const heard of taken) this.heard.splice(this.heard.indexOf(heard), 1);
@@ -171,13 +170,13 @@ export class ActorHarness {
     this.mustLive();
   }
 
-  /** Lets held disk operations happen; all of them when no number is given. */
+  /** Releases `count` held disk operations. Default: all. */
   release(count?: number): void {
     this.disk.release(count);
     this.mustLive();
   }
 
-  /** Fails the test if an exception has left an actor. Turned off by `mayEnd`. */
+  /** Fails the test if an actor has thrown, unless `mayEnd` is set. */
   private mustLive(): void {
     if (!this.mayEnd && this.ended !== undefined) assert.fail(this.ended.detail);
   }
@@ -198,7 +197,7 @@ export class ActorHarness {
     };
   }
 
-  /** Has a handler for whatever it is told. */
+  /** Creates an actor that accepts any message. */
   private puppet(out: Outbox<Protocol>): object {
     const { heard } = this;
     const who = `${out.self.kind} ${out.self.key}`;
@@ -253,7 +252,7 @@ export class ActorHarness {
   }
 }
 
-/** A disk on which every operation succeeds and nothing is kept: for actors that only sync. */
+/** A disk that stores nothing, for actors that only sync. */
 const noDisk: Disk = {
   submit: ({ operation }) =>
     operation === "datasync" || operation === "syncDirectory"

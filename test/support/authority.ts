@@ -1,4 +1,4 @@
-// An authority of a test's own, and what it signs, as files.
+// A certificate authority for one test, which writes its certificates to files.
 
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
@@ -25,7 +25,7 @@ export class Authority {
     writeFileSync(this.file, identity.certificate);
   }
 
-  /** The path of a file with key and certificate for `CN=name`. */
+  /** Signs a certificate for `CN=name`. Returns the path of a file that also holds its key. */
   async sign(
     name: string,
     wish: Partial<CertificateOptions> = {},

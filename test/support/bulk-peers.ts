@@ -1,4 +1,4 @@
-// The bulk lane of a worker in the form of the Peers port, so that one contract holds for every lane.
+// Adapts a worker's bulk lane to the Peers port, so that one contract suite covers every lane.
 
 import type { BulkPorts } from "../../src/runtime/peers/bulk-stream.ts";
 import { acceptBulk, dialBulk } from "../../src/runtime/peers/bulk-stream.ts";
@@ -24,7 +24,7 @@ const self = { runOf: (nodeId: number): string => `run of ${nodeId}`, isWorker: 
 const nothing = new Uint8Array(0);
 const client: ConnectionEvents = { bytes: () => {}, drained: () => {}, closed: () => {} };
 
-/** `dialled`: the number of the node that is dialled. */
+/** `dialled` is the id of the node to connect to. */
 export function bulkPeers(ports: BulkPorts, dialled: number): AnyPeers {
   return {
     listen: (address, options, events) =>

@@ -1,5 +1,5 @@
-// Certificates for nodes on this machine, good for a hundred years: `authority` has signed its own
-// node's, `stranger` another's. Made once by openssl; their keys are known to everyone.
+// Test certificates for local nodes, valid for 100 years. `authority` and `stranger` have each
+// signed one. They were generated with openssl, and their keys are public.
 
 import { join } from "node:path";
 import type { NodeTls, StoreSource } from "../../protocol/src/base/tls-settings.ts";
@@ -11,7 +11,7 @@ export function certificateFile(name: `${Authority}-node` | Authority): string {
   return join(import.meta.dirname, `../net/certificates/${name}.pem`);
 }
 
-/** What a node of that authority has; it believes those of `trusted`. */
+/** Returns TLS settings for a node signed by `authority` that trusts `trusted`. */
 export function testTls(authority: Authority, trusted: Authority = authority): NodeTls {
   const file = (name: Parameters<typeof certificateFile>[0]) => ({
     file: certificateFile(name),

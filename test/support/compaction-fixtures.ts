@@ -1,4 +1,5 @@
-// Logs of keyed records for tests of compaction, what is in them, and what ought to be.
+// Helpers for compaction tests: they build logs of keyed records, read them, and compute the
+// expected result.
 
 import assert from "node:assert/strict";
 import { need } from "../../protocol/src/base/outcome.ts";
@@ -17,7 +18,7 @@ import { START_MS } from "./log-fixtures.ts";
 
 export type Keyed = {
   readonly key: string | null;
-  /** Null: a tombstone. */
+  /** Null for a tombstone. */
   readonly value: string | null;
   readonly timestampMs?: number;
 };
@@ -59,7 +60,7 @@ export const limits = {
   inflatedBytesMax: 1_000_000,
 };
 
-/** All the passes there are to be made at that time. Undefined: there was nothing to do. */
+/** Runs all compaction passes that are due. Returns undefined if there was nothing to do. */
 export function* compact(
   log: Log,
   nowMs: number,
@@ -90,7 +91,7 @@ export function* compact(
   }
 }
 
-/** Every batch from `from` on, as a consumer gets them that goes on behind each. */
+/** Reads every batch from offset `from`, as a consumer would. */
 export function* batchesOf(log: Log, from = log.logStartOffset): Routine<Uint8Array[]> {
   const found: Uint8Array[] = [];
   for (let offset = from; offset < log.logEndOffset;) {
@@ -128,7 +129,7 @@ export function foundIn({ bytes }: Batch): Found[] {
   return recordsIn([bytes]);
 }
 
-/** By key: the last of its records. */
+/** Returns the last record of each key. */
 export function latest(records: readonly Found[]): Map<string, Found> {
   const byKey = new Map<string, Found>();
   for (const record of records) if (record.key !== null) byKey.set(record.key, record);

@@ -1,5 +1,5 @@
-// Network namespaces on a bridge, one for each machine of a test, that can be cut off: nothing that is sent to a
-// machine or by it arrives, and nobody is told. Needs root and `ip`.
+// Gives each machine of a test a network namespace on a shared bridge. A disconnected machine's
+// packets are dropped silently. Requires root and `ip`.
 
 import { spawnSync } from "node:child_process";
 import type { TestContext } from "node:test";
@@ -14,7 +14,7 @@ export class CutNetworks {
   readonly #prefix = `gfk${process.pid % 100_000}`;
   readonly #names: readonly string[];
 
-  /** Undefined where this user may not make them. */
+  /** Returns undefined if this user can't create namespaces. */
   static make(t: TestContext, count: number): CutNetworks | undefined {
     const networks = new CutNetworks(count);
     t.after(() => networks.#remove());
@@ -29,12 +29,12 @@ export class CutNetworks {
     return `${SUBNET}.${at + 1}`;
   }
 
-  /** Words that run a program on that machine. */
+  /** Returns the `ip` arguments that run a program on that machine. */
   on(at: number): readonly string[] {
     return ["netns", "exec", this.#names[at]!];
   }
 
-  /** Who is not on the bridge sends into the void; the link itself stays up, so nobody is told. */
+  /** Detaches the link from the bridge but leaves it up, so neither side gets an error. */
   connect(at: number, isConnected: boolean): void {
     const place = isConnected ? ["master", this.#prefix] : ["nomaster"];
     ip("link", "set", `${this.#names[at]}h`, ...place);

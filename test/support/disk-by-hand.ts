@@ -1,5 +1,4 @@
-// Lets a test do things to a disk at once: for disks that answer on the spot or when their clock is
-// not needed.
+// Synchronous file operations for tests, on disks that complete immediately.
 
 import { strict as assert } from "node:assert";
 import type { Outcome } from "../../protocol/src/base/outcome.ts";
@@ -38,7 +37,6 @@ export class DiskByHand {
     this.do("makeDirectory", { path });
   }
 
-  /** Names in a directory. */
   list(path: string): string[] {
     return this.do("list", { path }).map(({ name }) => name);
   }
@@ -48,12 +46,12 @@ export class DiskByHand {
     return this.do("read", { path, position: 0, length });
   }
 
-  /** Undefined when there is no such file. */
+  /** Returns undefined if the file doesn't exist. */
   readText(path: string): string | undefined {
     return this.try("size", { path }).ok ? new TextDecoder().decode(this.read(path)) : undefined;
   }
 
-  /** Replaces what was there. */
+  /** Replaces the file's contents. */
   write(path: string, bytes: Uint8Array): void {
     if (!this.try("create", { path }).ok) this.do("truncate", { path, size: 0 });
     this.do("write", { path, position: 0, chunks: [bytes] });

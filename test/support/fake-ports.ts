@@ -1,5 +1,5 @@
-// Hand-driven ports for unit tests of the runtime: a clock that moves when told, links that carry
-// envelopes when told, and devices that refuse whatever a test did not give.
+// Manual ports for runtime unit tests. The test advances the clock and delivers envelopes. Ports
+// that it doesn't supply reject every call.
 
 import type {
   Clock,
@@ -63,7 +63,7 @@ export class FakeClock implements Clock {
   }
 }
 
-/** Links of a few workers in one process; envelopes wait until `deliver`. */
+/** Links between workers in one process. Envelopes wait until `deliver` is called. */
 export class FakeLinks {
   readonly ends: Links[] = [];
   posts = 0;
@@ -89,7 +89,7 @@ export class FakeLinks {
     }
   }
 
-  /** Carries everything across, as a structured clone with the transfer list would. */
+  /** Delivers all envelopes, like a structured clone with a transfer list. */
   deliver(): void {
     for (let post = this.waiting.shift(); post !== undefined; post = this.waiting.shift()) {
       const { head, blobs, transfer } = post.envelope;
@@ -106,7 +106,7 @@ export class FakeLinks {
   }
 }
 
-/** None is used again; a test replaces what it wants to hear of. */
+/** Never reuses a buffer. A test overrides the methods that it wants to observe. */
 export const freshBuffers: ReadBuffers = {
   bytesMin: 0,
   recycle: () => {},

@@ -1,5 +1,5 @@
-// A disk between an actor and the disk below, whose operations a test may hold back, let go one by
-// one, or make fail. Everything it was asked is noted in `requests`.
+// Wraps a disk so that a test can hold, release or fail its operations. All operations are recorded
+// in `requests`.
 
 import type { FaultCode, Outcome } from "../../protocol/src/base/outcome.ts";
 import { failure } from "../../protocol/src/base/outcome.ts";
@@ -11,7 +11,7 @@ export type Matches = DiskOperation | ((request: DiskRequest) => boolean);
 type Rule = { readonly matches: Matches; readonly fault: FaultCode; times: number };
 
 export class GatedDisk implements Disk {
-  /** Every operation asked for, in order, as `operation path`. */
+  /** Every submitted operation, in order, as `operation path`. */
   readonly requests: string[] = [];
   private readonly below: Disk;
   private readonly held: Held[] = [];
@@ -22,12 +22,12 @@ export class GatedDisk implements Disk {
     this.below = below;
   }
 
-  /** From now on operations that match wait for `release`. */
+  /** Holds matching operations until `release` is called. */
   hold(matches: Matches): void {
     this.gates.push(matches);
   }
 
-  /** The next `times` operations that match fail and do nothing. */
+  /** Fails the next `times` matching operations without running them. */
   failNext(matches: Matches, fault: FaultCode, times = 1): void {
     this.rules.push({ matches, fault, times });
   }
@@ -36,7 +36,7 @@ export class GatedDisk implements Disk {
     return this.held.map(({ request }) => describe(request));
   }
 
-  /** Lets the first held operations happen; all of them when no number is given. */
+  /** Releases the oldest `count` held operations. Default: all. */
   release(count = this.held.length): void {
     for (const { request, done } of this.held.splice(0, count)) {
       const outcome = this.happen(request, done);
@@ -44,7 +44,7 @@ export class GatedDisk implements Disk {
     }
   }
 
-  /** No longer holds anything back. */
+  /** Releases all operations and stops holding new ones. */
   open(): void {
     this.gates.length = 0;
     this.release();

@@ -1,4 +1,4 @@
-// A project that has the package installed, as `npm install gofka` leaves it: compiled from today's sources.
+// A temporary project with the package installed, built from the current sources.
 
 import { strict as assert } from "node:assert";
 import { spawnSync } from "node:child_process";
@@ -18,7 +18,7 @@ const root = join(import.meta.dirname, "../..");
 
 export type Ran = { readonly status: number | null; readonly output: string };
 
-/** By itself: Node's test runner does not run within another that it knows of. */
+/** Node's test runner refuses to run when it detects a parent runner. */
 const env = { ...process.env, NODE_TEST_CONTEXT: undefined };
 
 export class Project {
@@ -35,7 +35,7 @@ export class Project {
     assert.equal(built.status, 0, built.output);
   }
 
-  /** Another package of the repository's. */
+  /** Installs another package from the repository's dependencies. */
   install(name: string, into = this.folder): void {
     const installed = join(into, "node_modules", name);
     mkdirSync(dirname(installed), { recursive: true });
@@ -57,7 +57,7 @@ export class Project {
     writeFileSync(join(this.folder, name), text);
   }
 
-  /** What the compiler says of these files, with the strictest options that a program may have. */
+  /** Type-checks these files with the strictest options that a user might have. */
   compile(files: readonly string[], options: Readonly<Record<string, unknown>>): Ran {
     const compilerOptions = {
       ...{ target: "es2022", lib: ["es2022"], types: [] },

@@ -1,4 +1,4 @@
-// Whether this machine has IPv6: many containers do not.
+// Detects IPv6 support, which many containers lack.
 
 import { networkInterfaces } from "node:os";
 

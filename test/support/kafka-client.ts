@@ -1,5 +1,5 @@
-// A client with promises over clients/node/src, for tests that hold a running node and want to say things
-// in the order they happen. One cluster object, so one connection per broker address.
+// A promise-based Kafka client for tests, built on clients/node/src. It keeps one connection per
+// broker address.
 
 import { strict as assert } from "node:assert";
 import { randomBytes } from "node:crypto";
@@ -32,20 +32,20 @@ const produceApi = { request: ProduceRequest, response: ProduceResponse };
 const fetchApi = { request: FetchRequest, response: FetchResponse };
 const metadataApi = { request: MetadataRequest, response: MetadataResponse };
 
-/** Far above what anything here should take: the machine may be busy. */
+/** Generous, because the test machine may be busy. */
 const REQUEST_TIMEOUT_MS = 60_000;
 const FETCH_BYTES_MAX = 8 * 1024 * 1024;
 
 export type TestClientOptions = {
   readonly allowAutoTopicCreation?: boolean;
   readonly clientId?: string;
-  /** Left out: it speaks without TLS. */
+  /** Default: no TLS. */
   readonly tls?: TlsDialOptions;
   readonly credentials?: Credentials;
 };
 
 export type PartitionContent = {
-  /** Whole batches, as they lie in the log. */
+  /** Raw batches, as stored in the log. */
   readonly bytes: Uint8Array;
   readonly logStartOffset: number;
   readonly highWatermark: number;
@@ -85,19 +85,19 @@ export class TestClient {
     assert.equal(errorName(errorCode), "NONE", errorMessage ?? "");
   }
 
-  /** Any request, to any broker: its answer as it came. */
+  /** Sends a request to any broker and returns the raw response. */
   ask<Q extends Shape, R extends Shape>(api: ApiPair<Q, R>, body: Draft<Message<Q>>) {
     return settled<Infer<Message<R>>>((done) => this.cluster.callAny(api, body, done));
   }
 
-  /** All topics when none are named. */
+  /** Returns metadata for the named topics. Default: all topics. */
   metadata(names: readonly string[] | null = null): Promise<MetadataResponse> {
     const topics = names === null ? null : names.map((name) => ({ name }));
     const body = { topics, allowAutoTopicCreation: false };
     return settled((done) => this.cluster.callAny(metadataApi, body, done));
   }
 
-  /** Sends each value as a record of its own; resolves with their offsets, or rejects. */
+  /** Sends each value as a record. Resolves with their offsets, or rejects. */
   async produce(
     topic: string,
     index: number,
@@ -111,7 +111,7 @@ export class TestClient {
     });
   }
 
-  /** What came of each record. */
+  /** Returns the delivery report of each record. */
   deliver(
     topic: string,
     index: number,
@@ -130,7 +130,7 @@ export class TestClient {
     );
   }
 
-  /** One Produce request with these bytes; the name of the error it was answered with. */
+  /** Sends one Produce request with these bytes. Returns the name of the error code. */
   async produceRaw(topic: string, index: number, records: Uint8Array): Promise<string> {
     const { topicId, leaderId } = await this.leaderOf(topic, index);
     const body = {
@@ -144,17 +144,17 @@ export class TestClient {
     return errorName(answer.responses[0]!.partitionResponses[0]!.errorCode);
   }
 
-  /** One Fetch request, answered at once. */
+  /** Sends one Fetch request that doesn't wait. */
   fetchOnce(topic: string, index: number, fetchOffset: number) {
     return this.fetch(topic, index, fetchOffset, { maxWaitMs: 0, minBytes: 0 });
   }
 
-  /** One Fetch request, answered when there is something to answer it with. */
+  /** Sends one Fetch request that waits for records. */
   waitForRecords(topic: string, index: number, fetchOffset: number, maxWaitMs: number) {
     return this.fetch(topic, index, fetchOffset, { maxWaitMs, minBytes: 1 });
   }
 
-  /** The same as `read_committed`. */
+  /** Like `waitForRecords`, with `read_committed`. */
   waitForCommitted(topic: string, index: number, fetchOffset: number, maxWaitMs: number) {
     const wait = { maxWaitMs, minBytes: 1, isolationLevel: 1 };
     return this.fetch(topic, index, fetchOffset, wait);
@@ -182,7 +182,7 @@ export class TestClient {
     return answer.responses[0]!.partitions[0]!;
   }
 
-  /** Everything there is, from the log's start to its high watermark. */
+  /** Reads the partition from its log start offset to its high watermark. */
   async content(topic: string, index = 0): Promise<PartitionContent> {
     let offset = await this.listOffset(topic, index, -2);
     const logStartOffset = offset;
@@ -208,13 +208,13 @@ export class TestClient {
     return [...recordsFrom(bytes, logStartOffset)];
   }
 
-  /** The values of all records, as text. */
+  /** Returns the values of all records as text. */
   async values(topic: string, index = 0): Promise<string[]> {
     const records = await this.records(topic, index);
     return records.map(({ value }) => Buffer.from(value ?? []).toString());
   }
 
-  /** A node whose thread stood still, as on a busy machine, asks who leads before it answers. */
+  /** Retries, because a node that stalled on a busy machine first has to confirm that it leads. */
   async listOffset(topic: string, index: number, timestamp: number): Promise<number> {
     let found = -1;
     await until(`${topic}-${index} is led`, async () => {
@@ -264,7 +264,7 @@ export function addressOf(bootstrapServers: string): { host: string; port: numbe
   };
 }
 
-/** The value of an outcome that a callback will hear; rejects on a fault. */
+/** Converts an `Outcome` callback to a promise that rejects on a fault. */
 export function settled<T>(start: (done: (outcome: Outcome<T>) => void) => void): Promise<T> {
   return new Promise((resolve, reject) => {
     start((outcome) => {
@@ -274,7 +274,7 @@ export function settled<T>(start: (done: (outcome: Outcome<T>) => void) => void)
   });
 }
 
-/** Waits until `holds`, asked again and again, says so. */
+/** Polls until `holds` returns true. */
 export async function until(
   what: string,
   holds: () => boolean | Promise<boolean>,

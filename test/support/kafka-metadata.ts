@@ -1,4 +1,4 @@
-// Metadata logs and snapshots as Kafka writes them, made by hand.
+// Builds metadata logs and snapshots in Kafka's format.
 
 import { ZERO_UUID } from "../../protocol/src/base/uuid.ts";
 import { leaderChangeBatch } from "../../src/metadata/control-records.ts";
@@ -67,7 +67,7 @@ export const abort: MetadataRecordDraft = {
   value: { reason: null },
 };
 
-/** Batches in a row; `"leader"`: the control batch with which a term begins. */
+/** Builds consecutive batches. `"leader"` is the control batch that starts a term. */
 export function batchesOf(
   entries: readonly ("leader" | readonly MetadataRecordDraft[])[],
   baseOffset = 0,

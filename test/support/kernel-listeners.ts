@@ -1,4 +1,4 @@
-// Sockets of this machine that listen on an IPv4 port, as the Linux kernel counts them.
+// Counts the sockets that listen on an IPv4 port, according to the Linux kernel.
 
 import { readFileSync } from "node:fs";
 

@@ -1,5 +1,5 @@
-// Processes that lock a data directory and keep it: beside the test, or in a container of their own, as far as
-// the kernel is concerned.
+// Starts processes that lock a data directory and hold the lock, either next to the test or in
+// their own container.
 
 import type { ChildProcess } from "node:child_process";
 import { execFileSync, spawn } from "node:child_process";
@@ -10,14 +10,14 @@ import { createInterface } from "node:readline";
 import type { TestContext } from "node:test";
 import { scratchDirectory } from "./scratch.ts";
 
-/** Only root may make namespaces, and mount. */
+/** Creating namespaces and mounting require root. */
 export const isRoot = process.platform === "linux" && process.getuid?.() === 0;
 
 export type Locker = {
   readonly child: ChildProcess;
-  /** The next line it says: `held`, why it is not, or `lost: ...`. */
+  /** Returns its next line of output: `held`, the reason for failing, or `lost: ...`. */
   said(): Promise<string>;
-  /** Of the process that locks, which is not the child where that only makes its container. */
+  /** Signals the locking process. In a container, that isn't the direct child. */
   signal(name: NodeJS.Signals): void;
 };
 
@@ -38,8 +38,8 @@ export function locker(t: TestContext, directory: string): Locker {
 }
 
 /**
- * Network, processes, host name and mounts of its own, and another boot id: all that a container on this
- * machine, or one that came here from another machine, can be told by.
+ * Runs the locker with its own network, PIDs, host name, mounts and boot id, like a container from
+ * this or another machine.
  */
 export function lockerInContainer(t: TestContext, host: string, directory: string): Locker {
   const bootId = join(scratchDirectory(t), "boot_id");
@@ -70,7 +70,7 @@ function childOf(pid: number): number | undefined {
   return Number(text) || undefined;
 }
 
-/** A file system of 64 KiB. */
+/** Mounts a 64 KiB file system. */
 export function smallDisk(t: TestContext): string {
   const directory = mkdtempSync(join(tmpdir(), "gofka-test-"));
   execFileSync("mount", ["-t", "tmpfs", "-o", "size=64k", "tmpfs", directory]);

@@ -1,4 +1,4 @@
-// Logs and batches for tests of storage: small ones, made quickly.
+// Builds small logs and batches for storage tests.
 
 import { Prng } from "../../src/base/prng.ts";
 import type { BatchOptions } from "../../protocol/src/kafka/record-batch.ts";
@@ -39,7 +39,7 @@ export type BatchDraft = BatchOptions & {
   readonly records?: number;
   readonly valueBytes?: number;
   readonly timestampMs?: number;
-  /** Between one record and the next. */
+  /** Time between consecutive records. */
   readonly stepMs?: number;
   readonly fill?: number;
 };
@@ -54,14 +54,17 @@ export function batchOf(baseOffset: number, draft: BatchDraft = {}): Batch {
   return { bytes, info: batchInfoAt(bytes) };
 }
 
-/** A simulated disk with a data directory, whose operations happen at once, in order, whenever a routine is driven. */
+/**
+ * A simulated disk with a data directory. Its operations run immediately and in order while a
+ * routine is driven.
+ */
 export type Bench = {
   readonly sim: SimDisk;
-  /** A process that begins: what it drives is over after the next kill or power cut. */
+  /** Starts a process. Its routines stop at the next kill or power cut. */
   start(): Driver & {
     readonly disk: Disk;
     readonly requests: DiskRequest[];
-    /** Sizes of the buffers that were given back. */
+    /** Sizes of the recycled buffers. */
     readonly recycled: number[];
   };
 };

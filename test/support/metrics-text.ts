@@ -1,4 +1,5 @@
-// Reads metrics as text, as strictly as Prometheus does: a series is told once, below the lines that introduce it.
+// Parses the metrics text format as strictly as Prometheus does. Each series must appear once,
+// after its header lines.
 
 import assert from "node:assert/strict";
 

@@ -1,4 +1,4 @@
-// Three nodes as processes of their own, over real sockets and streams, for tests that hold all of them.
+// Runs a cluster of three node processes over real sockets.
 
 import { strict as assert } from "node:assert";
 import { createServer } from "node:net";
@@ -13,7 +13,7 @@ import { scratchDirectory } from "./scratch.ts";
 export const NODES = 3;
 export const ATTEMPTS = 5;
 
-/** Ports that are free now. Whoever needs one by number has to be ready for its being taken. */
+/** Returns ports that are free right now. Another process may take one before the caller does. */
 export async function freePorts(count: number): Promise<number[]> {
   const servers = Array.from({ length: count }, () => createServer());
   const ports: number[] = [];
@@ -28,7 +28,10 @@ export async function freePorts(count: number): Promise<number[]> {
 }
 
 type Settings = Readonly<Record<string, string | number>>;
-/** `workers`: threads of each node, in which faults may be planted; 0: it has one thread and none. */
+/**
+ * `workers` is the number of worker threads per node. With 0, the node runs on one thread and
+ * faults can't be injected.
+ */
 type Made = { readonly workers?: number; readonly env?: Readonly<Record<string, string>> };
 
 export class NodeProcesses {
@@ -41,7 +44,7 @@ export class NodeProcesses {
   private readonly settings: Settings;
   private readonly workers: number;
   private readonly env: Readonly<Record<string, string>>;
-  /** Of each node; they strike where it has threads. */
+  /** Fault injectors by node. They only work with worker threads. */
   readonly faults: Faults[] = [];
 
   constructor(
@@ -110,14 +113,17 @@ export async function threeNodes(
       return cluster;
     } catch (error) {
       for (const node of cluster.nodes) if (!node.hasEnded) node.signal("SIGKILL");
-      // Somebody else has taken one of the ports meanwhile.
+      // Another process took one of the ports in the meantime.
       const taken = cluster.nodes.some(({ stderr }) => stderr.includes("EADDRINUSE"));
       if (!taken || attempt === ATTEMPTS) throw error;
     }
   }
 }
 
-/** A client that comes to a dead node hears so once, and finds another the next time. */
+/**
+ * Like `until`, but retries on errors. A client that hits a dead node fails once and then tries
+ * another.
+ */
 export function eventually(what: string, holds: () => Promise<boolean>): Promise<void> {
   return until(what, () => holds().catch(() => false));
 }

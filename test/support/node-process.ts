@@ -1,5 +1,5 @@
-// Programs run as processes of their own: the command `gofka` as people start it, and small programs
-// that embed a node. What they print is kept; nothing of them outlives the test.
+// Runs child processes: the `gofka` command, and small programs that embed a node. Their output is
+// captured, and they're killed when the test ends.
 
 import { strict as assert } from "node:assert";
 import type { ChildProcess } from "node:child_process";
@@ -10,19 +10,18 @@ import type { TestContext } from "node:test";
 
 const main = join(import.meta.dirname, "../../src/main.ts");
 
-/** Half of what a process needs to start is reading TypeScript, and every test starts some. */
+/** Compiling TypeScript takes half of a process's startup time, and tests start many processes. */
 export const compileCache = { NODE_COMPILE_CACHE: join(tmpdir(), "gofka-test-compile-cache") };
 
-/** Far above what anything takes on an idle machine: the one that tests run on is not. */
+/** Generous, because the test machine may be busy. */
 const DEADLINE_MS = 60_000;
 
 export type ProgramOptions = {
   readonly env?: Readonly<Record<string, string>>;
-  /** Left out: this same Node.js. */
+  /** Default: the current Node.js executable. */
   readonly command?: string;
-  /** The user that it runs as. */
   readonly uid?: number;
-  /** The test writes to `child.stdin`. */
+  /** Set if the test writes to `child.stdin`. */
   readonly isFed?: boolean;
 };
 
@@ -72,7 +71,7 @@ export class Program {
     return this.child.exitCode !== null || this.child.signalCode !== null;
   }
 
-  /** The first match in what was printed, on either stream; fails when the program ends without. */
+  /** Waits for the first match on stdout or stderr. Fails if the program exits without one. */
   async heard(pattern: RegExp, timeoutMs = DEADLINE_MS): Promise<RegExpExecArray> {
     const found = (): RegExpExecArray | null =>
       pattern.exec(this.stdout) ?? pattern.exec(this.stderr);
@@ -82,7 +81,7 @@ export class Program {
     return match;
   }
 
-  /** Where clients of a node may connect, once it has said that it is ready. */
+  /** Waits until the node is ready, and returns its client address. */
   async ready(): Promise<string> {
     return (await this.heard(/ready at (\S+)/))[1]!;
   }
@@ -91,7 +90,7 @@ export class Program {
     this.child.kill(signal);
   }
 
-  /** How it ended, if it does within that time. */
+  /** Waits for the process to exit, and returns its code and signal. */
   async ended(timeoutMs = DEADLINE_MS): Promise<Ended> {
     await this.condition("the end of the process", () => this.hasEnded, timeoutMs);
     return await this.closed;
@@ -117,7 +116,7 @@ export class Program {
   }
 }
 
-/** Runs a program; ended by force with the test if it has not ended before. */
+/** Runs a program, and kills it if it's still running when the test ends. */
 export function runProgram(
   t: TestContext,
   words: readonly string[],
@@ -131,7 +130,7 @@ export function runProgram(
   return program;
 }
 
-/** `gofka` with these words, from the sources. */
+/** Runs `gofka` from the sources with these arguments. */
 export function runGofka(
   t: TestContext,
   words: readonly string[],

@@ -1,5 +1,5 @@
-// A node that looks like Kafka 2.1 to its clients: they go through a proxy that offers the versions of that release.
-// Gofka serves all of them, as Kafka 4 does (KIP-896).
+// A proxy that makes a node look like Kafka 2.1 by advertising that release's API versions. Gofka
+// serves all of them, as Kafka 4 does (KIP-896).
 
 import type { Socket } from "node:net";
 import { connect, createServer } from "node:net";
@@ -16,7 +16,7 @@ import { FetchRequest, FetchResponse } from "../../protocol/src/kafka/messages/0
 import { ApiVersionsResponse } from "../../protocol/src/kafka/messages/18-api-versions.ts";
 import { Reader } from "../../protocol/src/kafka/wire.ts";
 
-/** The newest version of each API in Apache Kafka 2.1.1, by its key; APIs that are missing came later. */
+/** Highest version of each API in Apache Kafka 2.1.1, by API key. Missing APIs were added later. */
 // oxfmt-ignore
 const versionsMax: Readonly<Record<number, number>> = {
   0: 7, 1: 10, 2: 4, 3: 7, 8: 6, 9: 5, 10: 2, 11: 3, 12: 2, 13: 2, 14: 2, 15: 2, 16: 2, 17: 1,
@@ -31,7 +31,7 @@ export type OldKafka = { readonly bootstrapServers: string; stop(): Promise<void
 
 export async function startOldKafka(
   config: Readonly<Record<string, string | number | boolean>> = {},
-  /** Records that the proxy returns in place of the node's; undefined: the node answers. */
+  /** Supplies records for the proxy to return. If it returns undefined, the node responds. */
   segmentAt?: (topic: string, offset: number) => Uint8Array | undefined,
 ): Promise<OldKafka> {
   const sockets = new Set<Socket>();
@@ -81,7 +81,7 @@ export async function startOldKafka(
   };
 }
 
-/** Answers for the first partition of the request. */
+/** Builds a response for the request's first partition. */
 function fetched(
   { apiVersion, correlationId }: RequestHeader,
   reader: Reader,
@@ -118,7 +118,7 @@ function versions(version: number, correlationId: number): Buffer {
   });
   const writer = beginFrame();
   writeResponseHeader(writer, API_VERSIONS, version, correlationId);
-  // Before Kafka 2.4 an unknown version is refused without the known ones.
+  // Before Kafka 2.4, the error for an unknown version doesn't list the supported ones.
   const body = isKnown
     ? { errorCode: 0, apiKeys }
     : { errorCode: UNSUPPORTED_VERSION, apiKeys: [] };

@@ -1,4 +1,5 @@
-// Workers of several nodes on a simulated network, each with one actor that notes what it hears of others.
+// Workers of several nodes on a simulated network, each with one actor that records events from its
+// peers.
 
 import assert from "node:assert/strict";
 import type { PeerCommand } from "../../src/runtime/actor.ts";
@@ -15,7 +16,7 @@ import { memoryDisk } from "../../src/storage/memory-disk.ts";
 import { talkerOn } from "./talker.ts";
 
 export const PORT = 9093;
-/** Of a node, where a test starts all of them. */
+/** Number of workers per node, for tests that start them all. */
 export const WORKERS = 3;
 
 export function setUp(seed: number) {
@@ -24,11 +25,11 @@ export function setUp(seed: number) {
   const peers = new SimPeerNetwork(network);
   const machines = new Map<string, SimMachine>();
   let starts = 0;
-  /** Which run of each node is registered, as all of them know. */
+  /** Registered incarnation of each node, shared by all nodes. */
   const runs = new Map<number, string>();
   const tellRuns = new Set<() => void>();
 
-  /** One node with one actor that notes what it hears. */
+  /** Starts a node with one recording actor. */
   function start(
     nodeId: number,
     clusterId = "cluster",
@@ -75,7 +76,7 @@ export function setUp(seed: number) {
     if (workerIndex === 0) runs.set(nodeId, life.name);
     const run = runs.get(nodeId);
     const joinBulk = (): void => {
-      // Who is registered no more is not told so.
+      // A replaced incarnation gets no more updates.
       if (runs.get(nodeId) !== run) return;
       const known = [...runs].map(([id, incarnationId]) => ({ nodeId: id, incarnationId }));
       const hello = { clusterId, nodeId, directoryId: null };
@@ -103,7 +104,7 @@ export function setUp(seed: number) {
         command({ do: "send", lane: "control", nodeId: to, channel: "talk", message }),
       messages: (event = "message") =>
         heard.filter((each) => each.event === event).map(({ message }) => message),
-      /** How many streams there are to a node, as far as the actor knows. */
+      /** Returns the number of streams to a node, as the actor sees it. */
       streams: (to: number) =>
         heard.reduce((count, { event, nodeId: about }) => {
           if (about !== to) return count;
@@ -113,7 +114,7 @@ export function setUp(seed: number) {
   }
   const until = (what: string, condition: () => boolean): void =>
     assert.ok(scheduler.runUntil(condition, 60_000), what);
-  /** Ends of connections that are open, on all machines. */
+  /** Returns the open connection ends on all machines. */
   const connections = () => [...machines.values()].flatMap((machine) => machine.connections());
   return { scheduler, network, machines, peers, connections, runs, start, until };
 }

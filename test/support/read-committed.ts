@@ -1,5 +1,6 @@
-// What a `read_committed` consumer hands out of a fetch: the broker sends everything up to the last stable offset and
-// says which transactions were aborted; the client passes over their records (`CompletedFetch` of Kafka).
+// Filters a fetch like a `read_committed` consumer. The broker returns everything up to the last
+// stable offset plus a list of aborted transactions, and the client skips their records (Kafka's
+// `CompletedFetch`).
 
 import {
   batchSizeOf,
@@ -15,7 +16,7 @@ type Aborted = { readonly producerId: number; readonly firstOffset: number };
 
 export type Committed = { readonly records: readonly string[]; readonly nextOffset: number };
 
-/** Offset and value of each, a line each. */
+/** Returns one line per committed record, with its offset and value. */
 export function committedOf(
   batches: Uint8Array,
   abortedTransactions: readonly Aborted[],

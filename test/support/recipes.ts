@@ -1,6 +1,6 @@
-// Runs the commands of a docs page word for word on nodes of this machine. Every node has its own settings and
-// data, and `systemctl` in front of the real one starts and stops it. Addresses and paths are replaced, nothing else.
-// With GOFKA_SHOW_RECIPES=1 the commands of recipes are printed, with their output.
+// Runs the commands from a docs page verbatim on local nodes. Each node has its own settings and
+// data, and a fake `systemctl` starts and stops it. Only addresses and paths are substituted. Set
+// GOFKA_SHOW_RECIPES=1 to print the commands and their output.
 
 import { strict as assert } from "node:assert";
 import { spawnSync } from "node:child_process";
@@ -28,7 +28,7 @@ export type Ran = {
   readonly stderr: string;
 };
 
-/** The shell commands below a heading, in order, up to the next heading. */
+/** Returns the shell commands under a heading, in order. */
 export function commandsOf(page: string, heading: string): readonly string[] {
   const text = readFileSync(join(root, page), "utf8");
   const [, section] = text.split(`\n### ${heading}\n`);
@@ -39,7 +39,10 @@ export function commandsOf(page: string, heading: string): readonly string[] {
   return blocks;
 }
 
-/** Starts or stops the node whose folder the script lies in; `stop` and `kill` wait until it is gone. */
+/**
+ * Script that starts or stops the node in its folder. `stop` and `kill` wait for the process to
+ * exit.
+ */
 const systemctl = (folder: string, gofka: string): string => `#!/bin/bash
 set -eu
 pid=$(cat ${folder}/pid 2>/dev/null || echo 0)
@@ -67,10 +70,11 @@ export class Machines {
     this.ports = ports;
   }
 
-  /** Machines with nothing running. `settings` are added to each node's file. */
+  /** Creates the machines without starting them. `settings` is appended to each node's file. */
   static async make(t: TestContext, settings = ""): Promise<Machines> {
     const folders: string[] = [];
-    // Before the directory's own hook: nodes that still write would keep it from being removed.
+    // Register this before the directory's own hook, because running nodes would keep it from being
+    // removed.
     t.after(() => {
       for (const folder of folders) spawnSync(`${folder}/bin/systemctl`, ["kill"]);
     });
@@ -81,7 +85,7 @@ export class Machines {
     return machines;
   }
 
-  /** Starts the three voters and waits until all is well. */
+  /** Starts the three voters and waits until the cluster is healthy. */
   start(): this {
     for (const nodeId of VOTERS) this.run(nodeId, "systemctl start gofka");
     this.waitUntilWell();
@@ -100,13 +104,16 @@ export class Machines {
     return JSON.parse(await this.get(nodeId, "/health/ready"));
   }
 
-  /** The values of all series of a metric. */
+  /** Returns the values of all series of a metric. */
   async metric(nodeId: number, name: string): Promise<readonly number[]> {
     const { samples } = parseMetrics(await this.get(nodeId, "/metrics"));
     return (samples.get(name) ?? []).map(({ value }) => value);
   }
 
-  /** On a new connection: commands block this thread, which would miss that a kept one was closed. */
+  /**
+   * Uses a new connection each time. Commands block this thread, so it wouldn't notice a kept-alive
+   * connection closing.
+   */
   private async get(nodeId: number, path: string): Promise<string> {
     const url = `http://${this.address(nodeId, "http")}${path}`;
     return await (await fetch(url, { headers: { connection: "close" } })).text();
@@ -174,7 +181,7 @@ export class Machines {
     });
   }
 
-  /** Fails when one of the commands does. Returns what they print. */
+  /** Runs commands and returns their output. Throws if one fails. */
   run(nodeId: number, commands: string): string {
     const { status, stdout, stderr } = this.attempt(nodeId, commands);
     if (status === 0) return stdout;

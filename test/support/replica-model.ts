@@ -1,9 +1,9 @@
-// A replica set under everything that can happen to it, drawn from a seed: messages late and twice, nodes killed and
-// started, power cut, leaders replaced before they know it. A producer that numbers its records (as idempotent clients
-// do) writes meanwhile, and readers look at what is said to be committed.
+// A randomized model test for a replica set. Messages are delayed and duplicated, nodes are killed
+// and restarted, machines lose power, and leaders are replaced without knowing it. Meanwhile an
+// idempotent producer writes, and readers fetch.
 //
-// What must hold: every record once, in order, at the offset that was acknowledged; nothing that a reader has seen
-// changes; the high watermark of a leader does not go back; in the end all logs are the same.
+// Every record must appear once, in order, at its acknowledged offset. Records that a reader has
+// seen never change, a leader's high watermark never decreases, and all logs end up identical.
 
 import { strict as assert } from "node:assert";
 import { Prng } from "../../src/base/prng.ts";
@@ -29,10 +29,10 @@ export class ReplicaModel {
   readonly #set: ReplicaSet;
   readonly #policy: string;
   readonly #messages: Message[] = [];
-  /** Answers that the producer has stopped to wait for, and that are promises all the same. */
+  /** Requests that the producer stopped waiting for. Their acknowledgements are still binding. */
   #late: { readonly message: Message; readonly sent: Sent }[] = [];
   #flying: { readonly id: number; readonly taken: Taken }[] = [];
-  /** What readers have seen. */
+  /** Records that readers have seen. */
   readonly #seen = new Map<number, number>();
   readonly #highWatermarks = new Map<string, number>();
 
@@ -71,7 +71,7 @@ export class ReplicaModel {
     this.#hearAnswers();
   }
 
-  // ------------------------------------------------------------ the producer
+  // Producer
 
   #produce(): void {
     const leaders = this.#up().filter((id) => this.#set.toldTo(id).leads);
@@ -97,7 +97,7 @@ export class ReplicaModel {
     return message;
   }
 
-  /** Whatever has no answer is sent again, in order, to whoever leads. */
+  /** Arranges for all unacknowledged records to be resent to the current leader, in order. */
   #giveUpWaiting(): void {
     for (const message of this.#messages) {
       if (message.sent === undefined) continue;
@@ -131,7 +131,7 @@ export class ReplicaModel {
     message.offset = offset;
   }
 
-  // ------------------------------------------------------------ readers
+  // Readers
 
   #read(): void {
     for (const id of this.#up()) {
@@ -149,7 +149,7 @@ export class ReplicaModel {
     }
   }
 
-  // ------------------------------------------------------------ replication
+  // Replication
 
   #take(): void {
     const id = this.#prng.pick(NODES);
@@ -168,7 +168,7 @@ export class ReplicaModel {
     const at = this.#prng.below(Math.max(1, this.#flying.length));
     const message = this.#flying[at];
     if (message === undefined) return;
-    // Now and then it comes again, much later.
+    // Sometimes keep the message, so that a duplicate arrives much later.
     if (!this.#prng.chance(0.1)) this.#flying.splice(at, 1);
     const { id, taken } = message;
     if (!this.#set.isUp(id)) return;
@@ -177,13 +177,13 @@ export class ReplicaModel {
     if (this.#canAsk(id) && this.#prng.chance(0.8)) this.#set.report(id);
   }
 
-  // ------------------------------------------------------------ the controller
+  // Controller
 
   #answerProposals(): void {
     for (const id of this.#up()) {
       const [proposal] = this.#set.proposals(id);
       if (proposal === undefined) continue;
-      // What the proposal rests on is looked at first: an old one may have been granted.
+      // Check the proposal's epoch first, because an old proposal may already have been granted.
       const isOld = proposal.partitionEpoch !== this.#set.partitionEpoch;
       const isGood = isOld || proposal.newIsr.every(({ brokerId }) => this.#set.isUp(brokerId));
       if (!isGood) this.#set.refuseProposal(107, id);
@@ -196,7 +196,7 @@ export class ReplicaModel {
     return NODES.filter((id) => this.#set.isUp(id));
   }
 
-  /** Somebody who is in sync; the news takes its time. */
+  /** Elects an in-sync replica. The nodes learn of it after a delay. */
   #elect(): void {
     const { isr } = this.#set;
     const eligible = isr.filter((id) => this.#set.isUp(id));
@@ -210,14 +210,14 @@ export class ReplicaModel {
     const others = isr.filter((each) => each !== id);
     if (this.#mayLosePower(id, others) && this.#prng.chance(0.5)) this.#set.cutPower(id);
     else this.#set.kill(id);
-    // Its connections end with it.
+    // The node's connections close when it dies.
     if (this.#messages.some(({ sent }) => sent?.at === id)) this.#giveUpWaiting();
     this.#set.isr = others.length === 0 ? isr : others;
     if (leaderId === id) this.#elect();
     else this.#set.setIsr(this.#set.isr, this.#prng.pick([[], NODES]));
   }
 
-  /** Whether the flush policy promises that nothing is lost with what was in its memory alone. */
+  /** True if the flush policy guarantees no data loss when this node loses its unsynced writes. */
   #mayLosePower(id: number, others: readonly number[]): boolean {
     if (this.#policy === "group" || this.#policy === "each") return true;
     if (others.some((each) => this.#set.isUp(each))) return true;
@@ -231,9 +231,9 @@ export class ReplicaModel {
     if (this.#set.leaderId === -1 && this.#set.isr.includes(id)) this.#elect();
   }
 
-  // ------------------------------------------------------------ the end
+  // Final checks
 
-  /** All is calm: everybody is there and hears everything. */
+  /** Starts all nodes and delivers all messages. */
   #rest(): void {
     for (const id of NODES) this.#begin(id);
     if (this.#set.leaderId === -1) this.#elect();
@@ -260,7 +260,7 @@ function batchOfMessage(sequence: number): Uint8Array {
   return batchOf([String(sequence)], producer);
 }
 
-/** By offset. */
+/** Returns pairs of offset and sequence number. */
 function sequencesIn(records: Uint8Array): [number, number][] {
   const found: [number, number][] = [];
   for (let at = 0; at < records.length; at += batchSizeOf(records, at)) {

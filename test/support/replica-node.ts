@@ -1,5 +1,5 @@
-// One machine of a replica set (replica-set.ts): its disk, which outlives the process, and what the partition has told
-// its replicator.
+// One machine of a replica set (replica-set.ts): its disk, which outlives the process, and the
+// state that its partition has reported to the replicator.
 
 import { strict as assert } from "node:assert";
 import { Prng } from "../../src/base/prng.ts";
@@ -11,17 +11,16 @@ import type { ActorHarness } from "./actor-harness.ts";
 
 export type Position = LogPosition & { readonly logStartOffset: number };
 
-/** One machine; the process on it may end and begin again. */
 export class ReplicaNode {
   readonly id: number;
   readonly disk: SimDisk;
   harness: ActorHarness | undefined;
   brokerEpoch = 0;
-  /** What it has been told last. */
+  /** Last role that the node was given. */
   role: Role = { leads: false, leaderEpoch: -1, leaderId: -1, isInSync: false };
-  /** How often its replicator was told to follow. */
+  /** Number of `follow` messages sent to its replicator. */
   follows = 0;
-  /** As its partition has told its replicator. */
+  /** Last position that the partition reported to its replicator. */
   position: Position = { endOffset: 0, lastEpoch: -1, logStartOffset: 0 };
 
   constructor(id: number, seed: number) {
@@ -35,7 +34,7 @@ export class ReplicaNode {
   }
 }
 
-/** Operations happen as soon as they are asked for. */
+/** Returns a port whose operations complete immediately. */
 export function promptly(disk: SimDisk): Disk {
   const port = disk.port((_, run) => run());
   return {

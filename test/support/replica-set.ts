@@ -1,6 +1,7 @@
-// Several replicas of one partition, each on a node of its own: real partition and durability actors over a
-// simulated disk. There is no network and no controller: the test carries what a leader has to its followers, in
-// as many steps as it likes, and says who leads and who is in sync. `copyAll` does all that is to be done.
+// Replicas of one partition, each with real partition and durability actors on its own simulated
+// disk. The test replaces the network and the controller: it copies records from the leader to
+// followers step by step, and assigns the leader and the in-sync set. `copyAll` replicates
+// everything.
 
 import { strict as assert } from "node:assert";
 import { durabilityActor } from "../../src/actors/durability/durability.ts";
@@ -40,14 +41,16 @@ export type ReplicaSetOptions = {
   readonly seed?: number;
 };
 
-/** What a follower has been given and may still be on its way. */
+/** A leader's reply that may not have reached the follower yet. */
 export type Taken = {
   readonly leaderEpoch: number;
   readonly at: LogPosition;
   readonly reply: ReplicaFetchReply;
 };
 
-/** Only then does the follower's position mean anything to its leader. */
+/**
+ * True if the logs didn't diverge. Otherwise the follower's position means nothing to the leader.
+ */
 export function hasAgreed({ reply }: Taken): boolean {
   return reply.errorCode === 0 && reply.divergingEpoch === null;
 }
@@ -80,9 +83,9 @@ export class ReplicaSet {
     for (const id of replicas) this.start(id);
   }
 
-  // ------------------------------------------------------------ nodes
+  // Nodes
 
-  /** The process of a node. `clean`: the one before stopped in good order. */
+  /** Starts the node's process. */
   start(id: number, settings: Partial<PartitionSettings> = {}): void {
     const node = this.#node(id);
     node.brokerEpoch += 1;
@@ -116,21 +119,21 @@ export class ReplicaSet {
     this.#listen(node);
   }
 
-  /** The process ends; what it had written is there. */
+  /** Kills the process. Its written data survives. */
   kill(id: number): void {
     const node = this.#node(id);
     node.disk.kill();
     node.harness = undefined;
   }
 
-  /** What was not synced is at the mercy of the seed. */
+  /** The seed decides which unsynced data survives. */
   cutPower(id: number): void {
     const node = this.#node(id);
     node.disk.powerCut();
     node.harness = undefined;
   }
 
-  /** One byte of its first segment is another. */
+  /** Corrupts one byte of the node's first segment. */
   spoil(id: number, position: number): void {
     const path = `/data/${this.topicName}-0/00000000000000000000.log`;
     const byte = this.bytesOf(id)[position]! ^ 0xff;
@@ -138,7 +141,7 @@ export class ReplicaSet {
     promptly(this.#node(id).disk).submit({ operation: "write", args }, () => {});
   }
 
-  /** Its first segment ends so many bytes earlier, and the next ones are as they were. */
+  /** Removes bytes from the end of the first segment, leaving later segments unchanged. */
   shorten(id: number, byBytes: number): void {
     const path = `/data/${this.topicName}-0/00000000000000000000.log`;
     const port = promptly(this.#node(id).disk);
@@ -152,7 +155,7 @@ export class ReplicaSet {
     return this.#node(id).harness !== undefined;
   }
 
-  /** What a node believes. */
+  /** Returns the last role that the node was given. */
   toldTo(id: number): Role {
     return this.#node(id).role;
   }
@@ -173,7 +176,7 @@ export class ReplicaSet {
     for (const { up } of this.#up) up.advance(byMs);
   }
 
-  // ------------------------------------------------------------ the controller's part
+  // Controller
 
   roleOf(id: number): Role {
     const { leaderEpoch, leaderId, partitionEpoch, replicas, isr } = this;
@@ -185,7 +188,7 @@ export class ReplicaSet {
     return { leads: true, leaderEpoch, partitionEpoch, replicas, isr, minInSync };
   }
 
-  /** -1: nobody leads. `told`: who hears of it now. */
+  /** Elects a leader, or none with -1. Only the nodes in `told` are notified. */
   elect(leaderId: number, isr = this.isr, told: readonly number[] = this.replicas): void {
     this.leaderId = leaderId;
     this.leaderEpoch += 1;
@@ -194,7 +197,7 @@ export class ReplicaSet {
     this.tellRoles(told);
   }
 
-  /** The same leader, another in-sync set. */
+  /** Changes the in-sync set without changing the leader. */
   setIsr(isr: readonly number[], told: readonly number[] = this.replicas): void {
     this.isr = isr;
     this.partitionEpoch += 1;
@@ -215,14 +218,14 @@ export class ReplicaSet {
     }
   }
 
-  /** What a leader has proposed and was not answered yet. */
+  /** Returns the leader's pending proposals. */
   proposals(id = this.leaderId): IsrProposal[] {
     return this.node(id)
       .unanswered("proposeIsr")
       .map(({ args }) => args as IsrProposal);
   }
 
-  /** Answers the oldest proposal as the controller would that grants whatever is up to date. */
+  /** Replies to the oldest proposal, granting it if it's up to date. */
   answerProposal(id = this.leaderId): void {
     const [proposal] = this.proposals(id);
     assert.ok(proposal !== undefined, `node ${id} has proposed nothing`);
@@ -237,7 +240,7 @@ export class ReplicaSet {
     this.refuseProposal(errorCode, id);
   }
 
-  /** The set is another one, and the leader that has proposed it has heard nothing yet. */
+  /** Applies the proposal without replying to the leader. */
   grantSilently({ leaderEpoch, partitionEpoch, newIsr }: IsrProposal): void {
     if (leaderEpoch !== this.leaderEpoch || partitionEpoch !== this.partitionEpoch) return;
     this.isr = newIsr.map(({ brokerId }) => brokerId);
@@ -250,9 +253,9 @@ export class ReplicaSet {
     this.node(id).answer("proposeIsr", answer);
   }
 
-  // ------------------------------------------------------------ the replicators' part
+  // Replicators
 
-  /** What a follower's replicator has been told. */
+  /** Processes the messages sent to a follower's replicator. */
   #listen(node: ReplicaNode): void {
     for (const { args } of node.up.take("follow")) {
       node.follows += 1;
@@ -270,7 +273,7 @@ export class ReplicaSet {
     return this.#node(id).position;
   }
 
-  /** Reads for a follower from whom it takes for its leader. */
+  /** Reads on a follower's behalf from the node that it considers its leader. */
   take(id: number, maxBytes = 1_000_000): Taken {
     const { endOffset: offset, lastEpoch } = this.positionOf(id);
     const { role } = this.#node(id);
@@ -281,7 +284,7 @@ export class ReplicaSet {
     return { leaderEpoch, at: { endOffset: offset, lastEpoch }, reply };
   }
 
-  /** What was read reaches the follower. */
+  /** Delivers the leader's reply to the follower. */
   give(id: number, { leaderEpoch, at, reply }: Taken): Asked<FollowerReply> {
     const { divergingEpoch, highWatermark, logStartOffset, records: batches } = reply;
     const isBehind = reply.errorCode === 1;
@@ -294,14 +297,14 @@ export class ReplicaSet {
     return this.ask(id, "replicate", { leaderEpoch, from: at.endOffset, batches, ...marks });
   }
 
-  /** The same, and what it answers: the replicator goes on from there. */
+  /** Like `give`, but also updates the follower's position from its reply. */
   given(id: number, taken: Taken): FollowerReply {
     const { value } = this.give(id, taken);
     if (value.endOffset >= 0) this.#node(id).position = value;
     return value;
   }
 
-  /** The leader hears how far a follower has come. */
+  /** Reports a follower's position to the leader. */
   report(id: number, at: Partial<Position> = {}): void {
     const node = this.#node(id);
     const { endOffset, logStartOffset } = { ...this.positionOf(id), ...at };
@@ -311,7 +314,7 @@ export class ReplicaSet {
     this.node(role.leads ? id : role.leaderId).tell(partition, "replicaAt", args);
   }
 
-  /** One round: read, append, report. False: the follower stands where it stood. */
+  /** Runs one round of read, append and report. Returns false if the follower made no progress. */
   copy(id: number): boolean {
     const node = this.#node(id);
     const before = JSON.stringify(this.positionOf(id));
@@ -324,7 +327,7 @@ export class ReplicaSet {
     return JSON.stringify(this.positionOf(id)) !== before;
   }
 
-  /** Until everybody who is up has everything, the leader's high watermark too, and is in sync again. */
+  /** Replicates until all running nodes are in sync and have the leader's high watermark. */
   copyAll(): void {
     const followers = this.#up.map(({ id }) => id).filter((id) => id !== this.leaderId);
     for (let round = 0, moved = true; moved; round++) {
@@ -338,7 +341,7 @@ export class ReplicaSet {
     for (const id of followers) this.copy(id);
   }
 
-  /** The brokers of the nodes write checkpoint files as soon as they are asked to. */
+  /** Calls a node's partition. Requests to write checkpoint files complete immediately. */
   ask<K extends Calls<PartitionProtocol>>(
     id: number,
     kind: K,
@@ -352,7 +355,7 @@ export class ReplicaSet {
     return asked;
   }
 
-  // ------------------------------------------------------------ clients
+  // Clients
 
   produce(
     values: readonly string[] | Uint8Array,
@@ -366,12 +369,12 @@ export class ReplicaSet {
     return this.node(at).ask(partition, "fetch", { ...plainFetch, fetchOffset }).value;
   }
 
-  /** As the leader tells clients. */
+  /** High watermark that the leader reports to clients. */
   get highWatermark(): number {
     return this.fetch(0).highWatermark;
   }
 
-  /** The segments of a node's log, one after another. */
+  /** Returns the concatenated segments of a node's log. */
   bytesOf(id: number): Uint8Array {
     const { disk } = this.#node(id);
     const port = promptly(disk);

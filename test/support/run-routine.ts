@@ -1,5 +1,5 @@
-// Drives a routine over a Disk, with no worker around it: for tests of what works on the Disk port.
-// Jobs are done on the spot, sleeps are over at once, way given is given; effects of any other kind are refused.
+// Drives a routine on a Disk port without a worker. Jobs, sleeps and yields complete immediately.
+// Other effects are rejected.
 
 import assert from "node:assert/strict";
 import type { Outcome } from "../../protocol/src/base/outcome.ts";
@@ -12,13 +12,13 @@ import type { Effect, Routine } from "../../src/runtime/routine.ts";
 const runJob = jobRunner(recordBatchJobs);
 
 export type Driver = {
-  /** The outcome; undefined when the disk stopped answering. */
+  /** Returns the outcome, or undefined if the disk stopped responding. */
   try<T>(routine: Routine<T>): Outcome<T> | undefined;
-  /** The value; fails the test otherwise. */
+  /** Returns the value, or fails the test. */
   run<T>(routine: Routine<T>): T;
 };
 
-/** `pump` lets the disk go on by one step; false when there is nothing left to wait for. */
+/** `pump` advances the disk by one step, and returns false when nothing is pending. */
 export function driverOver(disk: Disk, pump: () => boolean = () => false): Driver {
   const answer = (effect: Effect): { outcome: unknown } | undefined => {
     if (effect.effect === "all") {

@@ -1,5 +1,5 @@
-// A request of every API and version that means something: wherever it names topics, groups or the like, it
-// names the same two, and where there is room for one only, the second.
+// Builds a meaningful request for every API and version. Lists of topics, groups and the like
+// contain the same two names. Fields for a single name contain the second.
 
 import { ZERO_UUID } from "../../protocol/src/base/uuid.ts";
 import type { AnyField, Message, Shape, Spec } from "../../protocol/src/kafka/schema.ts";
@@ -8,7 +8,7 @@ import { Reader, Writer } from "../../protocol/src/kafka/wire.ts";
 export type Values = Readonly<Record<string, unknown>>;
 export type SampleNames = readonly [string, string];
 
-/** Fields that are no names, and must not be what their type has for nothing. */
+/** Fields that aren't names and need a value other than their type's default. */
 const usual: Values = {
   acks: -1,
   timeoutMs: 1000,
@@ -28,7 +28,7 @@ const usual: Values = {
   stateFilters: [],
   resourceTypes: [],
 };
-/** Strings that name what the request is about. */
+/** String fields that name the request's resource. */
 const naming = new Set(["name", "topic", "topicName", "groupId", "resourceName", "key", "feature"]);
 
 const isField = (element: Shape | AnyField): element is AnyField =>
@@ -45,7 +45,7 @@ export class SampleRequests {
     this.#topicId = topicId;
   }
 
-  /** As a handler gets it; `values` go before all others, by the names of fields. */
+  /** Returns the request as a handler receives it. `values` overrides fields by name. */
   decoded<S extends Shape>(request: Message<S>, version: number, values: Values = {}): object {
     const writer = new Writer();
     request.at(version).encode(writer, this.draft(request, version, values) as never);
@@ -58,7 +58,7 @@ export class SampleRequests {
 
   #shape(shape: Shape, version: number, values: Values, name: string): object {
     const fields = Object.entries(shape).filter(([, { spec }]) => isIn(spec, version));
-    // A topic has a name or an id, as the version has it.
+    // A topic is identified by name or by id, depending on the version.
     const usesName = fields.some(([field]) => naming.has(field));
     return Object.fromEntries(
       fields.flatMap(([field, { spec }]) => {

@@ -1,5 +1,5 @@
-// A simulated world of nodes without a story: the test says what happens, and asks nodes by the Kafka
-// protocol. Time is virtual, so how long an answer takes is exact and no machine's load matters.
+// A simulated cluster without a plan. The test injects faults itself and talks to the nodes over
+// the Kafka protocol. Time is virtual, so latencies are exact and independent of machine load.
 
 import { strict as assert } from "node:assert";
 import type { ApiPair } from "../../clients/node/src/connection.ts";
@@ -10,14 +10,14 @@ import { ClusterWorld } from "../../simulator/src/worlds/cluster/world.ts";
 import type { SimNode } from "../../simulator/src/worlds/sim-node.ts";
 import type { ClusterClient } from "../../simulator/src/workload/cluster-clients.ts";
 
-/** Of virtual time. */
+/** In virtual time. */
 const WITHIN_MS = 60_000;
 const SEED = 1;
 
 export class SimCluster {
   readonly world: ClusterWorld;
 
-  /** All nodes are up, except the `late` ones. */
+  /** Starts all nodes except those in `late`. */
   constructor(config: Partial<ClusterConfig>, seed = SEED, late: readonly number[] = []) {
     const calm = {
       latencyMs: 0.2,
@@ -55,7 +55,7 @@ export class SimCluster {
     assert.equal(violation?.detail ?? "", "", violation?.invariant);
   }
 
-  /** What the client's first node answers. */
+  /** Sends a request to the client's bootstrap node and returns the response. */
   ask<Q extends Shape, R extends Shape>(
     { cluster }: ClusterClient,
     api: ApiPair<Q, R>,
@@ -72,7 +72,7 @@ export class SimCluster {
     return answer!;
   }
 
-  /** From all other nodes; clients reach it. */
+  /** Partitions the node from all other nodes. Clients can still reach it. */
   cutOff(nodeId: number, forMs: number): void {
     const others = this.world.nodes.map((_, at) => at + 1).filter((each) => each !== nodeId);
     const fault = {

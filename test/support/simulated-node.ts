@@ -1,4 +1,4 @@
-// One simulated node, and beside it a desk from which clients reach it.
+// A single simulated node, plus a machine for its clients.
 
 import assert from "node:assert/strict";
 import type { BrokerSettings } from "../../src/config/broker-config.ts";
@@ -13,21 +13,21 @@ import { Scheduler } from "../../simulator/src/core/scheduler.ts";
 import { SimNode } from "../../simulator/src/worlds/sim-node.ts";
 import { SimMachine, SimSockets } from "../../simulator/src/twins/sockets.ts";
 
-/** What the settings have to say that the node is at. */
+/** The node's settings must advertise this address. */
 export const simulatedAddress = { host: "node", port: 9092 };
 
 export class SimulatedNode {
   readonly scheduler: Scheduler;
   readonly disk: SimDisk;
   readonly node: SimNode;
-  /** Why the process has ended, each time. */
+  /** Reason for each exit of the process. */
   readonly failures: string[] = [];
-  /** What it has logged as an error. */
+  /** Events logged at level `error`. */
   readonly errors: string[] = [];
-  /** Of clients at the desk. */
+  /** Ports for clients. */
   readonly ports: ConstructorParameters<typeof Cluster>[0];
 
-  /** It is up when it is there. */
+  /** Starts the node and waits until it's up. */
   constructor(seed: number, config: BrokerSettings, workers: number) {
     const scheduler = new Scheduler(seed);
     this.scheduler = scheduler;

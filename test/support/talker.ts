@@ -1,14 +1,15 @@
-// An actor that says to other nodes what it is told to say, and notes what it hears of them.
+// A test actor that sends messages to other nodes on request, and records the events that it
+// receives.
 
 import type { Outbox, PeerCommand, Protocol } from "../../src/runtime/actor.ts";
 import type { AnyKind } from "../../src/runtime/cell.ts";
 
-/** Where the first worker has its clients, and the others behind it. */
+/** Client port of the first worker. The other workers use the following ports. */
 export const CLIENT_PORT = 9200;
-/** Where all workers of a node have clients, if the machine lets them. */
+/** Client port shared by all workers of a node, if the machine supports that. */
 export const SHARED_PORT = 9199;
 
-/** What an actor has heard, in order. */
+/** An event that the actor received. */
 export type Heard = {
   readonly event: string;
   readonly nodeId?: number;
@@ -17,10 +18,10 @@ export type Heard = {
   readonly detail?: string;
 };
 
-/** An actor that does what it is told, and notes what it hears; it has clients, too. */
+/** Creates the actor, which also accepts client connections. */
 export function talkerOn(host: string, workerIndex: number) {
   const heard: Heard[] = [];
-  /** Whether it turns clients away. */
+  /** Set `isFull` to reject clients. */
   const talker = { isFull: false };
   const note = (event: string) => (args: object) => void heard.push({ event, ...args });
   const kind = {

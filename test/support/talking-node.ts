@@ -1,5 +1,5 @@
-// A node with nothing but a worker that says "hello" to another one on both lanes, again and again, and prints a
-// line for each that it hears. Its words: its number, its host, the other's number and host.
+// A minimal node that keeps sending "hello" to another node on both lanes, and prints a line for
+// each one that it receives. Arguments: its id and host, then the other node's id and host.
 
 import { grpcPeers } from "../../src/net/peers.ts";
 import { tcpSockets } from "../../src/net/sockets.ts";

@@ -1,4 +1,4 @@
-// Somebody who signs tokens, and publishes the keys for that.
+// A fake identity provider that signs tokens and publishes its keys.
 
 import type { KeyObject } from "node:crypto";
 import { generateKeyPairSync, sign } from "node:crypto";
@@ -24,7 +24,7 @@ export class TokenIssuer {
     return JSON.stringify({ keys: [{ ...jwk, kid: this.#id, use: "sig", alg: "ES256" }] });
   }
 
-  /** Good for an hour, unless the claims say otherwise. */
+  /** Signs a token that is valid for an hour, unless the claims override that. */
   token(claims: Json = {}, header: Json = {}): string {
     const nowS = Math.floor(Date.now() / 1000);
     const all = {

@@ -1,5 +1,5 @@
-// A clock that stands still until a test moves it. Timers fire in the order of their deadlines,
-// those of one deadline in the order they were started.
+// A clock that only moves when a test advances it. Timers fire in deadline order, and ties in the
+// order they were started.
 
 import type { Clock, TimerHandle } from "../../src/runtime/ports.ts";
 
@@ -41,12 +41,12 @@ export class VirtualClock implements Clock {
     return this.timers.size;
   }
 
-  /** The wall clock jumps; nothing fires. */
+  /** Moves the wall clock without firing timers. */
   jumpWall(byMs: number): void {
     this.startedAtMs += byMs;
   }
 
-  /** Lets time pass and fires what falls due on the way. */
+  /** Advances time and fires the timers that become due. */
   advance(byMs: number): void {
     const untilMs = this.nowMs + byMs;
     for (let next = this.first(); next !== undefined && next.atMs <= untilMs; next = this.first()) {

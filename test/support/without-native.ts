@@ -1,5 +1,5 @@
-// Loaded before everything else in every thread of a process under test: packages of native code are there,
-// but their binaries are not, as after `npm ci --omit=optional`.
+// Preloaded in every thread of a process under test. Makes native binaries fail to load, as after
+// `npm ci --omit=optional`.
 
 import { registerHooks } from "node:module";
 

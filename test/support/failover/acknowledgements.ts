@@ -1,5 +1,5 @@
-// What a producer has heard while nodes fail: how many records were acknowledged, what was refused, and the
-// longest time in which nothing was.
+// Tracks a producer's results while nodes fail: acknowledged records, errors, and the longest gap
+// between acknowledgements.
 
 export class Acknowledgements {
   count = 0;
@@ -17,7 +17,7 @@ export class Acknowledgements {
     this.refused.push(why);
   }
 
-  /** The longest time without an acknowledgement since `watch`, the present one included. */
+  /** Longest gap between acknowledgements since `watch`, including the current one. */
   get silenceMs(): number {
     return Math.max(this.longestMs, performance.now() - this.lastMs);
   }
@@ -27,12 +27,17 @@ export class Acknowledgements {
   }
 }
 
-/** It writes 0, 1, 2, ... to a partition of its own, each as soon as the last has left, with `acks=all`. */
+/**
+ * Writes 0, 1, 2, ... to its own partition with `acks=all`, without waiting for acknowledgements.
+ */
 export type Writer = {
   readonly name: string;
   readonly heard: Acknowledgements;
-  /** What a paused node has not answered it sends to that node again, whoever leads by now, until it goes on. */
+  /**
+   * Set if the client keeps retrying a paused node until it resumes, even after the leader has
+   * changed.
+   */
   readonly waitsForPaused?: true;
-  /** Begins nothing more; resolves when all that it has begun is settled. */
+  /** Stops writing. Resolves when all pending records are settled. */
   end(): Promise<void>;
 };

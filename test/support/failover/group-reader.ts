@@ -1,5 +1,5 @@
-// The only member of a group, which commits what each poll has brought before it polls again. Every record's
-// value is its offset, so that it sees at once what is missing, doubled or out of order.
+// A group's only member, which commits after every poll. Each record's value equals its offset, so
+// gaps, duplicates and reordering are detected immediately.
 
 import type { Client } from "../../../clients/node/src/promises.ts";
 import type { PromisingGroupConsumer } from "../../../clients/node/src/group/promising-group-consumer.ts";
@@ -9,9 +9,9 @@ const text = new TextDecoder();
 
 export class GroupReader {
   readonly protocol: "classic" | "consumer";
-  /** What should not have been: empty when all is well. */
+  /** Problems found so far. */
   readonly wrong: string[] = [];
-  /** Commits that failed, which the next one makes good. */
+  /** Failed commits. The next commit supersedes them. */
   readonly refusedCommits: string[] = [];
   read = 0;
   private readonly topic: string;
@@ -41,7 +41,7 @@ export class GroupReader {
     this.reading = this.readOn();
   }
 
-  /** Whether it has read, and committed, all of that many records of each partition. */
+  /** True if it has read and committed the given number of records in each partition. */
   hasAll(counts: readonly number[]): boolean {
     return counts.every((count, partition) => this.committed[partition] === count);
   }
@@ -50,7 +50,7 @@ export class GroupReader {
     return `read to ${this.next.join()}, committed ${this.committed.join()}`;
   }
 
-  /** Leaves the group; gives what is stored of it. */
+  /** Leaves the group and returns its committed offsets. */
   async end(): Promise<readonly number[]> {
     this.isOver = true;
     await this.reading;
@@ -71,7 +71,8 @@ export class GroupReader {
       if (this.next.every((offset, partition) => offset === this.committed[partition])) continue;
       try {
         await this.consumer.commit();
-        // Not what was read: a member that was expelled holds nothing, and so has nothing to commit.
+        // Use the stored offsets, because an expelled member owns no partitions and commits
+        // nothing.
         for (const [partition, offset] of (await this.stored()).entries()) {
           this.lookStored(partition, offset);
         }
@@ -81,7 +82,7 @@ export class GroupReader {
     }
   }
 
-  /** Per partition, as the coordinator tells it; 0 where nothing is. */
+  /** Returns the committed offset of each partition, or 0 if it has none. */
   private async stored(): Promise<readonly number[]> {
     const partitions = this.next.map((_, partition) => ({ topic: this.topic, partition }));
     const stored = await this.consumer.committed(partitions);

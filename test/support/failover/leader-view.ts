@@ -1,4 +1,4 @@
-// Who leads a topic's partitions and who is in sync, as every node tells it.
+// Asks a node for the leaders and in-sync replicas of a topic.
 
 import type { Outcome } from "../../../protocol/src/base/outcome.ts";
 import { Cluster } from "../../../clients/node/src/cluster.ts";
@@ -18,7 +18,10 @@ export type PartitionView = {
   readonly isr: readonly number[];
 };
 
-/** In the order of the partitions; undefined when the node does not answer, or has no such topic. */
+/**
+ * Returns the partitions in order, or undefined if the node doesn't respond or doesn't know the
+ * topic.
+ */
 export async function partitionsAt(
   address: string,
   topic: string,
@@ -44,7 +47,7 @@ export async function partitionsAt(
   }
 }
 
-/** Every partition has a leader, and every replica is in sync. */
+/** True if every partition has a leader and every replica is in sync. */
 export function isWhole(partitions: readonly PartitionView[]): boolean {
   return partitions.every(
     ({ leaderId, replicas, isr }) => leaderId >= 0 && isr.length === replicas.length,

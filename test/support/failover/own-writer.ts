@@ -1,4 +1,4 @@
-// A writer of numbers with the TypeScript client, in this process.
+// A `Writer` that uses Gofka's Node.js client in this process.
 
 import { setTimeout as sleep } from "node:timers/promises";
 import type { Client } from "../../../clients/node/src/promises.ts";
@@ -6,7 +6,7 @@ import type { Writer } from "./acknowledgements.ts";
 import { Acknowledgements } from "./acknowledgements.ts";
 
 const EVERY_MS = 5;
-/** It never gives up: whether it had to is what a test looks at. */
+/** Effectively unlimited, so that any failed record indicates a bug. */
 const attemptsMax = 10_000;
 
 export function ownWriter(client: Client, topic: string, partition: number): Writer {

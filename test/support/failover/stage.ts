@@ -1,4 +1,5 @@
-// Three nodes as processes of their own, a topic with three replicas, and all who work on it.
+// Sets up a failover test: three node processes, a topic with three replicas, and its writers and
+// readers.
 
 import { Client } from "../../../clients/node/src/promises.ts";
 import { Gofka } from "../../../src/library/index.ts";
@@ -12,7 +13,7 @@ import { FailoverStory } from "./story.ts";
 const TOPIC = "led";
 const PARTITIONS = 3;
 const config = {
-  // Of a leader that is paused; that one was killed is noticed at once.
+  // Only matters for a paused leader. A killed one is detected immediately.
   "broker.session.timeout.ms": 3_000,
   "broker.heartbeat.interval.ms": 500,
 };

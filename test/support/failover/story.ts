@@ -1,7 +1,7 @@
-// Leaders fail one after another while writers and groups work on their partitions. In each round the node
-// that leads one of them is killed or paused; when every writer has been acknowledged again it comes back, and
-// the next round begins when all replicas are in sync. At the end each partition has every record, once and in
-// order, and the groups have read and committed all of them.
+// Fails leaders one after another while writers and groups use their partitions. Each round kills
+// or pauses a leader, waits for every writer to recover, brings the node back, and waits until all
+// replicas are in sync. In the end, each partition must hold every record once and in order, and
+// the groups must have read and committed them all.
 
 import { strict as assert } from "node:assert";
 import { setTimeout as sleep } from "node:timers/promises";
@@ -19,7 +19,7 @@ export type FailingNode = {
   resume(): void;
 };
 
-/** A way to take a node out of service, and to bring it back. */
+/** A way to take a node out of service and bring it back. */
 export type Fault<Node extends FailingNode = FailingNode> = {
   readonly name: string;
   begin(node: Node): Promise<void>;
@@ -40,16 +40,16 @@ export const paused: Fault = {
 
 const WITHIN_MS = 60_000;
 const LOOK_EVERY_MS = 20;
-/** More than any writer has under way when its leader fails. */
+/** More records than any writer has in flight when its leader fails. */
 const AGAIN_RECORDS = 100;
 
 export class FailoverStory<Node extends FailingNode = FailingNode> {
   private readonly nodes: readonly Node[];
   private readonly topic: string;
-  /** One for each partition of the topic. */
+  /** One writer per partition. */
   private readonly writers: readonly Writer[];
   private readonly groups: readonly GroupReader[];
-  /** Per round: the longest time in which one of the writers was not acknowledged. */
+  /** Longest gap between any writer's acknowledgements, for each round. */
   readonly silencesMs: Record<string, number[]> = {};
   /** Records of all writers, once `verify` has read them back. */
   readonly tally = { acknowledged: 0, lost: 0, duplicated: 0 };
@@ -97,13 +97,16 @@ export class FailoverStory<Node extends FailingNode = FailingNode> {
     return this.writers.map(({ heard }) => heard.count);
   }
 
-  /** After a failure: nobody goes on. */
+  /** Stops all writers and readers after a test failure. */
   abandon(): void {
     for (const writer of this.writers) void writer.end();
     for (const group of this.groups) group.abandon();
   }
 
-  /** Ends writers and groups, and holds what is there against what was acknowledged. Gives the counts. */
+  /**
+   * Stops the writers and groups, and compares the partitions with the acknowledged records.
+   * Returns the record counts.
+   */
   async verify(client: Client): Promise<readonly number[]> {
     await Promise.all(this.writers.map((writer) => writer.end()));
     const counts = this.counts();
@@ -143,7 +146,7 @@ export class FailoverStory<Node extends FailingNode = FailingNode> {
     );
   }
 
-  /** Once every node says that all replicas are in sync. */
+  /** Waits until every node reports all replicas in sync, then returns the leader. */
   async leaderOf(partition: number): Promise<Node> {
     let leaderId = -1;
     await this.until("all replicas are in sync", async () => {
@@ -167,7 +170,7 @@ export class FailoverStory<Node extends FailingNode = FailingNode> {
     }
   }
 
-  /** As each node that answers tells it. */
+  /** Describes the partitions as each responding node sees them. */
   private async views(): Promise<string> {
     const lines = this.nodes.map(async ({ nodeId, bootstrapServers }) => {
       const partitions = await partitionsAt(bootstrapServers, this.topic);

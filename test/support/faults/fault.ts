@@ -1,5 +1,5 @@
-// How a test arms a fault in a node that runs in another process: by a file that the node's threads
-// look for (worker-module.ts) and that is gone once the fault has struck.
+// Arms a fault in a node that runs in another process. The test writes a file that the node's
+// threads check (worker-module.ts). The file is removed when the fault fires.
 
 import { existsSync, renameSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
@@ -8,18 +8,18 @@ import { join } from "node:path";
 export const FAULT_VARIABLE = "GOFKA_TEST_FAULT_FILE";
 
 export type Fault = {
-  /** Strikes at the next write to a file whose path holds this. */
+  /** The fault fires on the next write to a path that contains this string. */
   readonly pathHas: string;
   readonly kind: "exception" | "assertion" | "silent end" | "stands still" | "syncs stand still";
-  /** How long a worker stands still. */
+  /** Duration of a worker's stall. */
   readonly forMs?: number;
-  /** Where syncs stand still: the pipe (mkfifo) that they wait for. They do until the fault is lifted. */
+  /** Named pipe (mkfifo) that hanging syncs block on until the fault is lifted. */
   readonly pipe?: string;
 };
 
 export class Faults {
   private readonly file: string;
-  /** For the node's process. */
+  /** Environment for the node's process. */
   readonly env: Readonly<Record<string, string>>;
   readonly nodeOptions: readonly string[] = [
     "--import",

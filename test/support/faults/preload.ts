@@ -1,5 +1,5 @@
-// Loaded before everything else in every thread of a node under test: worker threads that ask for
-// src/start/worker-main.ts get worker-module.ts instead.
+// Preloaded in every thread of a node under test. Redirects imports of src/start/worker-main.ts to
+// worker-module.ts.
 
 import { registerHooks } from "node:module";
 

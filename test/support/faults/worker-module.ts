@@ -1,6 +1,5 @@
-// The worker module of the product on a disk that fails in one way no disk does: an operation throws,
-// which is as good as a bug in the actor that asked for it. Stands in for src/start/worker-main.ts in the
-// threads of a node that was started with preload.ts.
+// Replaces src/start/worker-main.ts in nodes started with preload.ts. Its disk can throw, which
+// simulates a bug in the calling actor, or stall.
 
 import fs, { appendFileSync, readFileSync, unlinkSync } from "node:fs";
 import { syncBuiltinESMExports } from "node:module";
@@ -46,8 +45,8 @@ function throwIfArmed(request: DiskRequest): void {
 }
 
 /**
- * As on a disk that owes an answer: each sync keeps a thread of the pool until somebody opens the other
- * end of the pipe, and says that it has come.
+ * Simulates a hanging disk. Each sync signals its arrival and blocks a pool thread until the other
+ * end of the pipe is opened.
  */
 function letSyncsStandStill(): void {
   const { fdatasync } = fs;

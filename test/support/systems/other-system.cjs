@@ -1,16 +1,16 @@
-// Makes this process believe that it runs on another system: with `--require`, for tests.
-//   GOFKA_TEST_PLATFORM   what process.platform says; a second listener on an address is refused there
-//   GOFKA_TEST_NO_IPV6    there is no IPv6
+// Makes a test process behave as if it ran on another system. Load it with `--require`.
+//   GOFKA_TEST_PLATFORM   overrides process.platform, and rejects listeners that share a port
+//   GOFKA_TEST_NO_IPV6    disables IPv6
 
 const { Server } = require("node:net");
 
-// What is compiled is of the system that it really is.
+// Load native modules first, for the real platform.
 for (const name of ["@node-rs/crc32", "snappy"]) require(name);
 
 const { GOFKA_TEST_PLATFORM: value, GOFKA_TEST_NO_IPV6: noIpv6 } = process.env;
 if (value !== undefined) Object.defineProperty(process, "platform", { value });
 
-/** What this system says to such a listener; undefined: nothing. */
+/** Returns the error code that the fake system gives this listener, if any. */
 function refusal(options) {
   if (value !== undefined && options?.reusePort === true) return "ENOTSUP";
   if (noIpv6 !== undefined && options?.host?.includes(":")) return "EAFNOSUPPORT";
