@@ -3,10 +3,10 @@
 
 import assert from "node:assert/strict";
 import { it } from "node:test";
-import { liveFor } from "../src/worlds/cluster/days.ts";
+import { runForHours } from "../src/worlds/cluster/days.ts";
 
 it("a cluster stays correct and bounded for six virtual hours", () => {
-  const { violation, expired, compacted, deaths } = liveFor(6);
+  const { violation, expired, compacted, deaths } = runForHours(6);
   assert.equal(violation?.detail ?? "", "", violation?.invariant);
   assert.ok(expired >= 3, `records expired in ${expired} of 6 hours`);
   assert.ok(compacted >= 3, `the compacted topic got smaller in ${compacted} of 6 hours`);

@@ -67,7 +67,7 @@ class Stage {
     this.cluster.client(1).admin.createTopics([plan], (outcome) => {
       code = outcome.ok ? outcome.value.topics[0]?.errorCode : -1;
     });
-    this.cluster.until("the topic is made", () => code === ErrorCode.NONE);
+    this.cluster.until("the topic is created", () => code === ErrorCode.NONE);
     for (let at = 0; at < CLIENTS; at++) {
       this.#commitOffsets(at);
       this.#commitTransactions(at);

@@ -211,7 +211,7 @@ describe("a coordinator that has just started", () => {
     });
     assert.equal(cluster.ask(stage.at(nodeId), api.list, {}).errorCode, loading);
     const found = cluster.ask(stage.at(otherId), api.find, { coordinatorKeys: [groupId] });
-    assert.equal(found.coordinators[0]?.nodeId, nodeId, "it is the coordinator all the same");
+    assert.equal(found.coordinators[0]?.nodeId, nodeId, "it is still the coordinator");
     // Groups on other nodes are unaffected.
     assert.deepEqual(stage.committed(otherId, otherGroup), { errorCode: NONE, offset: 7 });
     assert.equal(stage.commit(otherId, otherGroup, 8), NONE);
@@ -275,9 +275,9 @@ describe("a coordinator that has just started", () => {
     assert.equal(outcome, undefined, "it waits");
     cluster.until("its commit is answered", () => outcome !== undefined);
     assert.equal(outcome, "done");
-    cluster.until("it reads on", () => heard.includes("meanwhile"));
+    cluster.until("it resumes reading", () => heard.includes("meanwhile"));
     say("after");
-    cluster.until("it reads on", () => heard.includes("after"));
+    cluster.until("it resumes reading", () => heard.includes("after"));
     assert.deepEqual(heard, ["before", "meanwhile", "after"]);
   });
 });

@@ -31,7 +31,7 @@ function counted(seed: number): NodeCounts {
   new Admin(clusters[0]!).createTopics([{ name: "orders", partitions: CLIENTS }], ({ ok }) => {
     isCreated = ok;
   });
-  sim.until("the topic is there", () => isCreated);
+  sim.until("the topic is created", () => isCreated);
   let acked = 0;
   for (const [index, cluster] of clusters.entries()) {
     const producer = new Producer(cluster, {});
@@ -47,7 +47,7 @@ function counted(seed: number): NodeCounts {
   sim.node.count((told) => {
     counts = told;
   });
-  sim.until("its workers have told", () => counts !== undefined);
+  sim.until("its workers have reported", () => counts !== undefined);
   return counts!;
 }
 

@@ -14,7 +14,7 @@ it("reports a hanging disk until it responds again", () => {
   client.admin.createTopics([{ name: "t", partitions: 4, replicationFactor: 3 }], () => {
     isMade = true;
   });
-  cluster.until("the topic is made", () => isMade);
+  cluster.until("the topic is created", () => isMade);
   const producer = new Producer(client.cluster, { lingerMs: 1, attemptsMax: 1_000 });
   const write = (): void => {
     for (const partition of [0, 1, 2, 3]) {

@@ -184,7 +184,7 @@ const TIMES_MAX = 3;
 describe("a disk that hangs for two seconds", () => {
   for (const workers of [1, 2]) {
     for (const syncsAlone of [true, false]) {
-      const what = syncsAlone ? "syncs" : "all but reads";
+      const what = syncsAlone ? "syncs" : "disk operations other than reads";
       it(`blocks only ${what}, with ${workers} worker${workers === 1 ? "" : "s"}`, () => {
         const stage = new Stage(1, workers);
         const { cluster } = stage;
@@ -204,11 +204,11 @@ describe("a disk that hangs for two seconds", () => {
             waiting = Math.max(waiting, mailboxBytes);
           }
         }
-        assert.deepEqual([stage.acked, stage.failed], [0, 0], "nobody can know more yet");
+        assert.deepEqual([stage.acked, stage.failed], [0, 0], "no newer value can be known yet");
         const taken = disk.usedBytes - before;
         assert.ok(taken <= BOUND_BYTES, `${taken} bytes were written`);
         assert.ok(waiting <= BOUND_BYTES, `${waiting} bytes wait in mailboxes`);
-        assert.ok(meanwhile.length > 20, `${meanwhile.length} rounds of questions`);
+        assert.ok(meanwhile.length > 20, `${meanwhile.length} rounds of requests`);
         const crossingMs = workers === 1 ? 0 : CROSSING_MS_MAX;
         for (const [question, ms] of Object.entries(longest(meanwhile))) {
           assert.ok(

@@ -52,7 +52,7 @@ class Stage {
     this.#client.admin.createTopics([plan], (outcome) => {
       code = outcome.ok ? outcome.value.topics[0]?.errorCode : -1;
     });
-    this.cluster.until("the topic is made", () => code !== undefined);
+    this.cluster.until("the topic is created", () => code !== undefined);
     assert.equal(code, ErrorCode.NONE);
     this.partitions();
     this.#producer = new Producer(this.#client.cluster, { lingerMs: 1, attemptsMax: 1_000 });

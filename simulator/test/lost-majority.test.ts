@@ -44,7 +44,7 @@ class Stage {
     this.cluster.client(nodeId).admin.createTopics([plan], (outcome) => {
       code = outcome.ok ? outcome.value.topics[0]?.errorCode : -1;
     });
-    this.cluster.until("the topic is made", () => code !== undefined);
+    this.cluster.until("the topic is created", () => code !== undefined);
     assert.equal(code, 0);
   }
 
@@ -133,7 +133,7 @@ describe("two of three voters that start with empty disks", () => {
     stage.wipe(1);
     stage.start(1);
     const { nodes } = stage.cluster.world;
-    stage.cluster.until("a new cluster begins", () => nodes.every(({ state }) => state === "up"));
+    stage.cluster.until("a new cluster forms", () => nodes.every(({ state }) => state === "up"));
   });
 
   for (const seed of [1, 2, 3]) {

@@ -74,7 +74,7 @@ class QuotaWorld {
     new Admin(cluster).createTopics([{ name: "t", partitions: this.clients }], ({ ok }) => {
       isCreated = ok;
     });
-    this.sim.until("the topic is there", () => isCreated);
+    this.sim.until("the topic is created", () => isCreated);
     cluster.close();
     this.rate = new RateChecker(() => this.sim.scheduler.nowMs());
   }

@@ -13,7 +13,7 @@ import {
   FindCoordinatorRequest,
   FindCoordinatorResponse,
 } from "../../protocol/src/kafka/messages/10-find-coordinator.ts";
-import { commitAlone } from "../src/workload/groups/standalone-commit.ts";
+import { commitStandalone } from "../src/workload/groups/standalone-commit.ts";
 import { SimCluster } from "../../test/support/sim-cluster.ts";
 
 const findApi = { request: FindCoordinatorRequest, response: FindCoordinatorResponse };
@@ -32,7 +32,7 @@ function stage() {
   const commit = (offset: number): void => {
     let isAcked = false;
     const again = (): void =>
-      commitAlone(client.cluster, link, { groupId: "g", topic: "orders", offset }, (is) => {
+      commitStandalone(client.cluster, link, { groupId: "g", topic: "orders", offset }, (is) => {
         isAcked = is;
         if (!is) client.life.after(100, "again", again);
       });

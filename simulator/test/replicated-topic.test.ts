@@ -36,7 +36,7 @@ class Stage {
     this.#client.admin.createTopics([plan], (outcome) => {
       code = outcome.ok ? outcome.value.topics[0]?.errorCode : -1;
     });
-    this.cluster.until("the topic is made", () => code !== undefined);
+    this.cluster.until("the topic is created", () => code !== undefined);
     assert.equal(code, ErrorCode.NONE);
     // This makes the client learn about all nodes.
     this.leaderOf(0);
@@ -76,7 +76,7 @@ class Stage {
     const { cluster } = this.#client;
     let isKnown = false;
     cluster.refresh([TOPIC], () => (isKnown = true));
-    this.cluster.until("a node tells of the topic", () => isKnown);
+    this.cluster.until("a node returns the topic's metadata", () => isKnown);
     return cluster.topic(TOPIC)?.partitions.get(index)?.leaderId ?? -1;
   }
 
@@ -85,7 +85,7 @@ class Stage {
     const client = this.cluster.client(1);
     let isKnown = false;
     client.cluster.refresh([TOPIC], () => (isKnown = true));
-    this.cluster.until("a node tells of the topic", () => isKnown);
+    this.cluster.until("a node returns the topic's metadata", () => isKnown);
     return client;
   }
 
@@ -124,7 +124,7 @@ class Stage {
     });
     let isKnown = false;
     cluster.refresh([TOPIC], () => (isKnown = true));
-    this.cluster.until("a node tells of the topic", () => isKnown);
+    this.cluster.until("a node returns the topic's metadata", () => isKnown);
     for (let index = 0; index < PARTITIONS; index++) fetcher.assign(TOPIC, index, 0);
     this.cluster.until("all partitions are read", () => found.every((_, index) => isDone(index)));
     for (const records of found) assert.deepEqual(records, this.sent);
@@ -147,7 +147,7 @@ describe("a topic with three replicas", () => {
     stage.cluster.node(victim).kill();
     for (let round = 0; round < 20; round++) stage.send();
     const tookMs = stage.allAcked();
-    assert.ok(tookMs < LED_AGAIN_WITHIN_MS, `led again after ${tookMs} ms`);
+    assert.ok(tookMs < LED_AGAIN_WITHIN_MS, `new leader after ${tookMs} ms`);
     assert.notEqual(stage.leaderOf(0), victim);
     stage.mustHaveAll();
   });
@@ -182,8 +182,8 @@ describe("a topic with three replicas", () => {
   });
 
   for (const [what, standsMs, wanted] of [
-    ["refused where others lead by now", 10_000, ErrorCode.NOT_LEADER_OR_FOLLOWER],
-    ["served where nobody has taken its place", 1_500, ErrorCode.NONE],
+    ["rejected if it was replaced", 10_000, ErrorCode.NOT_LEADER_OR_FOLLOWER],
+    ["served if it wasn't replaced", 1_500, ErrorCode.NONE],
   ] as const) {
     it(`waits for a leader that was paused to confirm its leadership: ${what}`, () => {
       const stage = new Stage();
@@ -220,7 +220,7 @@ describe("a topic with three replicas", () => {
       );
     for (let round = 0; round < 20; round++) stage.send();
     const tookMs = stage.allAcked();
-    assert.ok(tookMs < LED_AGAIN_WITHIN_MS, `led again after ${tookMs} ms`);
+    assert.ok(tookMs < LED_AGAIN_WITHIN_MS, `new leader after ${tookMs} ms`);
     assert.notEqual(stage.leaderOf(0), victim);
     stage.mustHaveAll();
   });

@@ -25,7 +25,7 @@ describe("scenarios shrunk from cluster worlds", () => {
         const { violation } = runPlan({ ...plan, config: { ...plan.config, seed } }, bug);
         return violation?.invariant === breaks;
       });
-      assert.ok(broken, `by none of ${SEEDS_MAX} schedules`);
+      assert.ok(broken, `not found within ${SEEDS_MAX} schedules`);
     });
   }
 

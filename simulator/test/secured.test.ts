@@ -17,5 +17,5 @@ it("a secured cluster keeps everything that it acknowledged", () => {
   const means = { kill: 2_000, tear: 2_000 };
   const result = runPlan(drawCluster(1, { ...odds, means, producers: 2, administrators: 1 }));
   assert.equal(result.violation, undefined);
-  assert.ok(result.records > 0, "nobody has written anything");
+  assert.ok(result.records > 0, "no records were written");
 });

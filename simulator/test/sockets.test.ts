@@ -57,7 +57,7 @@ function joined(seed: number) {
 }
 
 function faultOf(outcome: Outcome<null> | undefined): string {
-  assert.ok(outcome !== undefined, "nothing was heard");
+  assert.ok(outcome !== undefined, "no event arrived");
   return outcome.ok ? "none" : outcome.fault;
 }
 

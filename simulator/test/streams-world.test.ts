@@ -33,7 +33,8 @@ describe("worlds with a streams application", () => {
       const seeds = [bug.seed, ...Array.from({ length: BUG_SEEDS_MAX }, (_, at) => at + 1)];
       const seed = seeds.find((each) => runCluster(each, bug).violation !== undefined);
       assert.ok(seed !== undefined, `not found within ${BUG_SEEDS_MAX} seeds`);
-      if (seed !== bug.seed) context.diagnostic(`found by seed ${seed}, no more by ${bug.seed}`);
+      if (seed !== bug.seed)
+        context.diagnostic(`found by seed ${seed}, but no longer by ${bug.seed}`);
     });
   }
 });

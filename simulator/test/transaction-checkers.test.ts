@@ -1,12 +1,12 @@
 import assert from "node:assert/strict";
 import { describe, it } from "node:test";
 import { buildBatch } from "../../protocol/src/kafka/record-batch.ts";
-import type { Shown } from "../src/checkers/transactions.ts";
+import type { VisibleRange } from "../src/checkers/transactions.ts";
 import {
   checkAgreement,
   checkCopies,
   checkMoney,
-  checkShown,
+  checkVisible,
   checkTransactions,
 } from "../src/checkers/transactions.ts";
 import { committedRecords } from "../src/workload/transactions/committed-reader.ts";
@@ -21,7 +21,7 @@ function brokenBy(check: (verdict: Verdict) => void): string | undefined {
 }
 
 /** Builds two partitions from record texts, with consecutive offsets. */
-function shownOf(first: readonly string[], second: readonly string[] = []): Shown[] {
+function shownOf(first: readonly string[], second: readonly string[] = []): VisibleRange[] {
   return [first, second].map((texts, index) => ({
     topic: "money",
     index,
@@ -40,7 +40,7 @@ function transferIn(ledger: Ledger, end: "committed" | "aborted" | "unknown" | "
 }
 
 describe("the transaction checkers", () => {
-  const check = (transactions: readonly Transaction[], all: readonly Shown[]) =>
+  const check = (transactions: readonly Transaction[], all: readonly VisibleRange[]) =>
     brokenBy((verdict) => checkTransactions(verdict, transactions, all));
 
   it("require every committed record, and no others", () => {
@@ -80,12 +80,13 @@ describe("the transaction checkers", () => {
     assert.equal(check(transactions, shownOf([a, "9.0 3"])), "every record read was written");
     const record = { offset: 0, text: a.replace("-5", "-6") };
     const place = { topic: "money", index: 0 };
-    const broken = brokenBy((verdict) => checkShown(verdict, transactions, place, record));
+    const broken = brokenBy((verdict) => checkVisible(verdict, transactions, place, record));
     assert.equal(broken, "every record read was written");
   });
 
   it("require the amounts to add up to zero", () => {
-    const sum = (all: readonly Shown[]) => brokenBy((verdict) => checkMoney(verdict, "money", all));
+    const sum = (all: readonly VisibleRange[]) =>
+      brokenBy((verdict) => checkMoney(verdict, "money", all));
     assert.equal(sum(shownOf(["0.0 -5", "1.0 7"], ["0.1 5", "1.1 -7"])), undefined);
     assert.equal(sum(shownOf(["0.0 -5"], [])), "the sum of money never changes");
   });
@@ -93,7 +94,8 @@ describe("the transaction checkers", () => {
   it("require all readers to see the same records", () => {
     const all = shownOf(["0.0 1", "1.0 2", "2.0 3"]);
     const earlier = { ...all[0]!, from: 1, to: 2, records: [{ offset: 1, text: "1.0 2" }] };
-    const agree = (shown: Shown) => brokenBy((verdict) => checkAgreement(verdict, shown, all));
+    const agree = (shown: VisibleRange) =>
+      brokenBy((verdict) => checkAgreement(verdict, shown, all));
     assert.equal(agree(earlier), undefined);
     const broken = "all read_committed readers see the same records";
     assert.equal(agree({ ...earlier, to: 3 }), broken);

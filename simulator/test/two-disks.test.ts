@@ -43,7 +43,7 @@ class World {
         created = outcome.ok && outcome.value.topics[0]!.errorCode === 0;
       },
     );
-    this.sim.until("the topic is there", () => created);
+    this.sim.until("the topic is created", () => created);
     for (const index of all) this.mustBeTaken(index);
   }
 
@@ -75,7 +75,7 @@ class World {
 for (const workers of [1, 2]) {
   describe(`a node with two disks and ${workers} worker(s)`, () => {
     for (const syncsAlone of [true, false]) {
-      const what = syncsAlone ? "whose syncs stand still" : "that stands still";
+      const what = syncsAlone ? "whose syncs hang" : "that hangs";
       it(`doesn't let a disk ${what} delay partitions on the other`, () => {
         const world = new World(workers);
         const quiet = world.p99(0);
@@ -100,7 +100,7 @@ for (const workers of [1, 2]) {
       // Long enough for the broker to detect that the whole directory failed.
       world.sim.scheduler.runFor(5_000);
       const neighbour = world.send(3);
-      world.sim.until("its neighbour is refused", () => neighbour.delivery !== undefined);
+      world.sim.until("its neighbor is rejected", () => neighbour.delivery !== undefined);
       assert.notEqual(neighbour.delivery?.kind, "ok");
       for (const index of [0, 2]) world.mustBeTaken(index);
       assert.deepEqual(world.sim.failures, []);

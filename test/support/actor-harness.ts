@@ -42,7 +42,7 @@ export class Asked<R> {
   /** The reply. Fails the test if it's missing or a fault. */
   get value(): R {
     assert.ok(this.outcome !== undefined, "not answered yet");
-    assert.ok(this.outcome.ok, `answered by a fault: ${inspect(this.outcome)}`);
+    assert.ok(this.outcome.ok, `the reply is a fault: ${inspect(this.outcome)}`);
     return this.outcome.value;
   }
 }

@@ -100,7 +100,7 @@ export function* batchesOf(log: Log, from = log.logStartOffset): Routine<Uint8Ar
     for (let at = 0; at < bytes.length;) {
       const size = batchSizeAt(bytes, at);
       assert.ok(size > 0);
-      assert.ok(lastOffsetOf(bytes, at) >= offset, "a batch that ends before what was asked for");
+      assert.ok(lastOffsetOf(bytes, at) >= offset, "a batch ends before the requested offset");
       found.push(bytes.slice(at, at + size));
       offset = lastOffsetOf(bytes, at) + 1;
       at += size;

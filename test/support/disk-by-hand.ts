@@ -23,7 +23,7 @@ export class DiskByHand {
       outcome = late;
     });
     outcome = atOnce ?? outcome;
-    assert.ok(outcome !== undefined, `${operation} was not answered at once`);
+    assert.ok(outcome !== undefined, `${operation} didn't complete immediately`);
     return outcome as Outcome<DiskResult<K>>;
   }
 

@@ -117,7 +117,7 @@ export const freshBuffers: ReadBuffers = {
 };
 
 function absent(name: string): never {
-  throw new Error(`this test gave no ${name}`);
+  throw new Error(`this test didn't supply ${name}`);
 }
 
 export type LoggedEvent = {

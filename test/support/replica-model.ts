@@ -238,7 +238,7 @@ export class ReplicaModel {
     for (const id of NODES) this.#begin(id);
     if (this.#set.leaderId === -1) this.#elect();
     for (let round = 0; this.#firstOpen() < Infinity; round++) {
-      assert.ok(round < 1_000, `record ${this.#firstOpen()} is not taken`);
+      assert.ok(round < 1_000, `record ${this.#firstOpen()} wasn't accepted`);
       this.#produce();
       this.#set.tellRoles(NODES);
       this.#set.advance(1_000);

@@ -331,7 +331,7 @@ export class ReplicaSet {
   copyAll(): void {
     const followers = this.#up.map(({ id }) => id).filter((id) => id !== this.leaderId);
     for (let round = 0, moved = true; moved; round++) {
-      assert.ok(round < 100, "the replicas do not come to rest");
+      assert.ok(round < 100, "the replicas don't converge");
       moved = followers.map((id) => this.copy(id)).includes(true);
       while (this.proposals().length > 0) {
         this.answerProposal();

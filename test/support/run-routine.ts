@@ -32,7 +32,7 @@ export function driverOver(disk: Disk, pump: () => boolean = () => false): Drive
       return { outcome: success(null) };
     }
     if (effect.effect === "sleep" || effect.effect === "giveWay") return { outcome: success(null) };
-    assert.equal(effect.effect, "disk", "a routine of storage asks the disk only");
+    assert.equal(effect.effect, "disk", "a storage routine may only use the disk");
     if (effect.effect !== "disk") return undefined;
     let late: Outcome<unknown> | undefined;
     const atOnce = disk.submit(effect.request, (outcome) => (late = outcome));

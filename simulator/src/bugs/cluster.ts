@@ -9,20 +9,12 @@ import { ErrorCode } from "../../../protocol/src/kafka/error-codes.ts";
 import { BrokerLifecycle } from "../../../src/actors/controller/broker-lifecycle.ts";
 import { Proposer } from "../../../src/actors/controller/proposer.ts";
 import { RaftLog } from "../../../src/actors/raft-node/core/log.ts";
-import type { ClusterOdds } from "../worlds/cluster/plan.ts";
-import type { PlantedBug } from "./single-node.ts";
+import type { ClusterBug } from "./planted-bug.ts";
 import { diskBugs } from "./disks.ts";
 import { raftBugs } from "./raft.ts";
 import { replicaBugs } from "./replication.ts";
 import { replaceGetter, replaceMethod } from "../core/replace-method.ts";
-import { neverDone, pathOf, spoiltDisk } from "../faults/faulty-disk.ts";
-
-export type ClusterBug = Omit<PlantedBug, "provoke"> & {
-  /** Smallest seed known to find the bug (see `--zoo`). `npm test` starts with it. */
-  readonly seed: number;
-  /** Cluster in which the bug shows up quickly. */
-  readonly provoke: ClusterOdds;
-};
+import { fakeSuccess, pathOf, faultyDisk } from "../faults/faulty-disk.ts";
 
 function brokerIdIn(args: unknown): number {
   return (args as { readonly broker: { readonly brokerId: number } }).broker.brokerId;
@@ -43,10 +35,10 @@ export const clusterBugs: readonly ClusterBug[] = [
     what: "syncs of the metadata log report success without syncing",
     provoke: { ...restless, means: { powerCut: 500 } },
     spoil: ({ disk }, { life }) => ({
-      disk: spoiltDisk(disk, (request, done) => {
+      disk: faultyDisk(disk, (request, done) => {
         const path = pathOf(request);
         const isLog = path.includes("gofka-metadata") && path.endsWith(".log");
-        return request.operation === "datasync" && isLog && neverDone(life, done);
+        return request.operation === "datasync" && isLog && fakeSuccess(life, done);
       }),
     }),
   },

@@ -5,9 +5,9 @@ import { ChunkReader } from "../../../src/storage/compaction/chunk-reader.ts";
 import { KeyMap, SupersededOffsets } from "../../../src/storage/compaction/key-map.ts";
 import { Compaction } from "../../../src/storage/compaction/compaction.ts";
 import type { CompactionReport } from "../../../src/storage/compaction/compaction.ts";
-import type { PlantedBug } from "./single-node.ts";
+import type { PlantedBug } from "./planted-bug.ts";
 import { replaceMethod } from "../core/replace-method.ts";
-import { neverDone, pathOf, spoiltDisk } from "../faults/faulty-disk.ts";
+import { fakeSuccess, pathOf, faultyDisk } from "../faults/faulty-disk.ts";
 
 /** Renaming a `.cleaned` file to `.swap` commits it. */
 const isSwap = (path: string): boolean => path.endsWith(".log.swap");
@@ -46,9 +46,9 @@ export const compactionBugs: readonly PlantedBug[] = [
     what: "a compacted segment replaces the old ones before it's synced",
     provoke: { faults: { powerCut: 250 }, compacted: true },
     spoil: ({ disk }, { life }) => ({
-      disk: spoiltDisk(disk, (request, done) => {
+      disk: faultyDisk(disk, (request, done) => {
         const isCleaned = pathOf(request).endsWith(".log.cleaned");
-        return request.operation === "datasync" && isCleaned && neverDone(life, done);
+        return request.operation === "datasync" && isCleaned && fakeSuccess(life, done);
       }),
     }),
   },
@@ -64,11 +64,11 @@ export const compactionBugs: readonly PlantedBug[] = [
       // Directory syncs to skip until the swap is complete.
       let syncsLeftOut = 0;
       return {
-        disk: spoiltDisk(disk, (request, done, pass) => {
+        disk: faultyDisk(disk, (request, done, pass) => {
           if (request.operation === "rename" && isSwap(pathOf(request))) syncsLeftOut = 3;
           else if (request.operation === "syncDirectory" && syncsLeftOut > 0) {
             syncsLeftOut -= 1;
-            return neverDone(life, done);
+            return fakeSuccess(life, done);
           } else if (request.operation === "rename" && pathOf(request).endsWith(".deleted")) {
             // Delete the old segments immediately, so that recovery can't fall back on them.
             pass({ operation: "unlink", args: { path: request.args.from } }, () => {
@@ -100,7 +100,7 @@ export const compactionBugs: readonly PlantedBug[] = [
     what: "a compaction pass waits for a sync that never completes",
     provoke: { faults: {}, compacted: true },
     spoil: ({ disk }) => ({
-      disk: spoiltDisk(disk, (request) => {
+      disk: faultyDisk(disk, (request) => {
         return request.operation === "datasync" && pathOf(request).endsWith(".log.cleaned");
       }),
     }),

@@ -8,13 +8,13 @@ import { Preparation } from "../../../src/actors/log-directory/preparation.ts";
 import { ORIGIN_FILE } from "../../../src/actors/raft-node/metadata-store.ts";
 import type { FaultCode } from "../../../protocol/src/base/outcome.ts";
 import { success } from "../../../protocol/src/base/outcome.ts";
-import type { ClusterOdds } from "../worlds/cluster/plan.ts";
-import type { ClusterBug } from "./cluster.ts";
+import type { ClusterOverrides } from "../worlds/cluster/plan.ts";
+import type { ClusterBug } from "./planted-bug.ts";
 import { replaceMethod } from "../core/replace-method.ts";
-import { neverDone, pathOf, spoiltDisk } from "../faults/faulty-disk.ts";
+import { fakeSuccess, pathOf, faultyDisk } from "../faults/faulty-disk.ts";
 import { RECORDS_TOPIC } from "../workload/cluster-clients.ts";
 
-const three: ClusterOdds = {
+const three: ClusterOverrides = {
   nodes: 3,
   directories: 2,
   snapshotBytes: 20_000_000,
@@ -44,7 +44,7 @@ function registeringAs(spoil: (...given: Registration) => Registration[1]): () =
 
 function ignoringFailedWrites(fault: FaultCode): NonNullable<ClusterBug["spoil"]> {
   return ({ disk }) => ({
-    disk: spoiltDisk(disk, (request, done, pass) => {
+    disk: faultyDisk(disk, (request, done, pass) => {
       if (request.operation !== "write" || !pathOf(request).includes(RECORDS_TOPIC)) return false;
       const bytesWritten = request.args.chunks.reduce((sum, { length }) => sum + length, 0);
       pass(request, (outcome) => {
@@ -69,9 +69,9 @@ export const diskBugs: readonly ClusterBug[] = [
     what: "a voter restored from a backup votes as if it had lost nothing",
     provoke: { ...three, directories: 1, administrators: 2, means: { ...restoring, kill: 2_500 } },
     spoil: ({ disk }, { life }) => ({
-      disk: spoiltDisk(disk, (request, done) => {
+      disk: faultyDisk(disk, (request, done) => {
         const isOrigin = request.operation === "bootId" && pathOf(request).endsWith(ORIGIN_FILE);
-        return isOrigin && neverDone(life, done);
+        return isOrigin && fakeSuccess(life, done);
       }),
     }),
   },

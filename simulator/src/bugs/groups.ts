@@ -8,7 +8,7 @@ import { groupActor } from "../../../src/actors/group/group.ts";
 import type { GroupActorSettings } from "../../../src/actors/group/messages.ts";
 import { groupMetadataRecord, readRecord } from "../../../src/actors/group/records.ts";
 import { ErrorCode } from "../../../protocol/src/kafka/error-codes.ts";
-import type { PlantedBug } from "./single-node.ts";
+import type { PlantedBug } from "./planted-bug.ts";
 import { replaceMethod } from "../core/replace-method.ts";
 
 type Create = typeof groupActor.create;
@@ -135,14 +135,14 @@ export const groupBugs: readonly PlantedBug[] = [
     what: "partitions are treated as revoked at the next heartbeat, without confirmation",
     provoke: { faults: {}, grouped: "consumer" },
     plant: () => {
-      const told = new Map<string, Told["assignment"]>();
+      const assignments = new Map<string, HeartbeatReply["assignment"]>();
       return spoilGroups({
         reply: (_, value) => {
-          if (isTold(value)) told.set(value.memberId, value.assignment);
+          if (isHeartbeatReply(value)) assignments.set(value.memberId, value.assignment);
         },
         handlers: (group) => ({
           onConsumerHeartbeat: (args, replyTo) => {
-            const topicPartitions = told.get(args.memberId)?.topicPartitions;
+            const topicPartitions = assignments.get(args.memberId)?.topicPartitions;
             const isIn = args.memberEpoch > 0 && topicPartitions !== undefined;
             group.onConsumerHeartbeat(isIn ? { ...args, topicPartitions } : args, replyTo);
           },
@@ -197,7 +197,7 @@ function withoutLastMember(groupId: string, record: StoredRecord): StoredRecord 
   return { ...record, key, value: bytes! };
 }
 
-type Told = {
+type HeartbeatReply = {
   readonly memberId: string;
   readonly assignment: {
     readonly topicPartitions: readonly {
@@ -221,7 +221,7 @@ function isSynced(value: unknown): value is { assignment: Uint8Array } {
   return assignment instanceof Uint8Array && assignment.byteLength > 0;
 }
 
-function isTold(value: unknown): value is Told {
+function isHeartbeatReply(value: unknown): value is HeartbeatReply {
   if (!isObject(value) || !("memberEpoch" in value)) return false;
   return typeof value["memberId"] === "string" && isObject(value["assignment"]);
 }

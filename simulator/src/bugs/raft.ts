@@ -6,9 +6,9 @@ import type { RaftEffect, RaftEvent, RaftState } from "../../../src/actors/raft-
 import { votersOf } from "../../../src/actors/raft-node/core/state.ts";
 import { RaftSteps } from "../../../src/actors/raft-node/core/step.ts";
 import { Snapshots } from "../../../src/actors/raft-node/snapshots.ts";
-import type { ClusterBug } from "./cluster.ts";
+import type { ClusterBug } from "./planted-bug.ts";
 import { replaceMethod } from "../core/replace-method.ts";
-import { neverDone, pathOf, spoiltDisk } from "../faults/faulty-disk.ts";
+import { fakeSuccess, pathOf, faultyDisk } from "../faults/faulty-disk.ts";
 
 type Step = (event: RaftEvent) => readonly RaftEffect[];
 type Received = Extract<RaftEvent, { event: "received" }>;
@@ -70,9 +70,9 @@ export const raftBugs: readonly ClusterBug[] = [
     what: "a vote is sent before it's on disk, so a node can vote twice after a power cut",
     provoke: { ...three, means: deadly },
     spoil: ({ disk }, { life }) => ({
-      disk: spoiltDisk(disk, (request, done) => {
+      disk: faultyDisk(disk, (request, done) => {
         const isMeant = pathOf(request).includes("gofka-metadata");
-        return isMeant && request.operation === "syncDirectory" && neverDone(life, done);
+        return isMeant && request.operation === "syncDirectory" && fakeSuccess(life, done);
       }),
     }),
   },

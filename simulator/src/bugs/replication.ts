@@ -16,7 +16,7 @@ import { sleep } from "../../../src/runtime/routine.ts";
 import { LeaderEpochCache } from "../../../src/storage/log/leader-epochs.ts";
 import type { Log } from "../../../src/storage/log.ts";
 import type { Replication } from "../worlds/cluster/plan.ts";
-import type { ClusterBug } from "./cluster.ts";
+import type { ClusterBug } from "./planted-bug.ts";
 import { replaceGetter, replaceMethod } from "../core/replace-method.ts";
 
 const replication: Replication = {
@@ -323,7 +323,7 @@ export const replicaBugs: readonly ClusterBug[] = [
     what: "a fetch sometimes returns an old high watermark",
     provoke: { ...three, hasWitness: true, means: deadly },
     plant: () => {
-      let told = 0;
+      let replies = 0;
       return replaceMethod(
         partitionActor,
         "create",
@@ -332,7 +332,7 @@ export const replicaBugs: readonly ClusterBug[] = [
             const [settings, out, environment] = args;
             const reply: typeof out.reply = (to, answer) => {
               const fetched = answer as { readonly highWatermark?: number };
-              const isStale = (fetched.highWatermark ?? 0) > 1 && ++told % 10 === 0;
+              const isStale = (fetched.highWatermark ?? 0) > 1 && ++replies % 10 === 0;
               out.reply(to, isStale ? ({ ...fetched, highWatermark: 1 } as never) : answer);
             };
             const spoilt = Object.create(out, { reply: { value: reply } }) as typeof out;

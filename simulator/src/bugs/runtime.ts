@@ -6,7 +6,7 @@ import type { Cell, Note } from "../../../src/runtime/cell.ts";
 import { DiskRetrier } from "../../../src/runtime/retrying-disk.ts";
 import { Worker } from "../../../src/runtime/worker.ts";
 import { SharedReads } from "../../../src/storage/log/read-cache.ts";
-import type { PlantedBug } from "./single-node.ts";
+import type { PlantedBug } from "./planted-bug.ts";
 import { replaceMethod } from "../core/replace-method.ts";
 
 type CarryOutNote = (this: Worker, cell: Cell, note: Note) => void;
@@ -24,12 +24,8 @@ export const runtimeBugs: readonly PlantedBug[] = [
         };
       }),
   },
-];
-
-// The disk twin overwrites released buffers and the links twin overwrites transferred ones, which
-// exposes these.
-
-export const bufferBugs: readonly PlantedBug[] = [
+  // The disk twin overwrites released buffers and the links twin overwrites transferred ones, which
+  // exposes these.
   {
     name: "read-again-too-soon",
     what: "a shared buffer is reused as soon as its first reader is done",
@@ -42,11 +38,7 @@ export const bufferBugs: readonly PlantedBug[] = [
     provoke: { faults: {}, crowd: 10, workers: 2 },
     plant: () => replaceMethod(SharedReads.prototype, "isShared", () => () => false),
   },
-];
-
-// Bugs that treat a transient failure as permanent.
-
-export const passingBugs: readonly PlantedBug[] = [
+  // Bugs that treat a transient failure as permanent.
   {
     name: "shortage-taken-for-final",
     what: "a file operation that ran out of file descriptors isn't retried",

@@ -3,7 +3,7 @@
 import { ConsumerWatches } from "../../../src/actors/partition/watches.ts";
 import { success } from "../../../protocol/src/base/outcome.ts";
 import type { Prng } from "../../../src/base/prng.ts";
-import type { Connection, WorkerPorts } from "../../../src/runtime/ports.ts";
+import type { Connection } from "../../../src/runtime/ports.ts";
 import { CLEAN_SHUTDOWN_FILE } from "../../../src/storage/data-directory/shutdown-marks.ts";
 import { Log } from "../../../src/storage/log.ts";
 import { Recovery } from "../../../src/storage/recovery/recovery.ts";
@@ -18,48 +18,15 @@ import {
   ProducerStates,
 } from "../../../src/storage/producers/producer-states.ts";
 import type { Life } from "../core/life.ts";
-import { bufferBugs, passingBugs, runtimeBugs } from "./runtime.ts";
+import type { PlantedBug } from "./planted-bug.ts";
+import { runtimeBugs } from "./runtime.ts";
 import { compactionBugs } from "./compaction.ts";
 import { groupBugs } from "./groups.ts";
 import { transactionBugs } from "./transactions.ts";
 import { replaceGetter, replaceMethod } from "../core/replace-method.ts";
-import type { FaultName } from "../worlds/single/config.ts";
-import type { TransactionDraw } from "../workload/transactions/config.ts";
-import { neverDone, pathOf, spoiltDisk } from "../faults/faulty-disk.ts";
+import { fakeSuccess, pathOf, faultyDisk } from "../faults/faulty-disk.ts";
 
 type Visible = { readonly offset: number; readonly bytes: number };
-
-export type Provocation = {
-  readonly faults: Partial<Record<FaultName, number>>;
-  readonly workers?: number;
-  /** Only the operating system's own writeback syncs files. */
-  readonly unsynced?: boolean;
-  /** Every topic is compacted. */
-  readonly compacted?: boolean;
-  /** Adds one group with three members that often join and leave. Default: no groups. */
-  readonly grouped?: "classic" | "consumer";
-  /** Number of identical consumers to add. */
-  readonly crowd?: number;
-  readonly retellers?: number;
-  readonly pipeliners?: number;
-  readonly administrators?: number;
-  readonly broker?: Readonly<Record<string, string>>;
-  /** Runs only transactional clients, with these overrides for the seed's settings. */
-  readonly transactions?: Partial<TransactionDraw>;
-};
-
-export type BugContext = { readonly life: Life; readonly prng: Prng };
-
-export type PlantedBug = {
-  readonly name: string;
-  readonly what: string;
-  /** World in which the bug shows up quickly, for tests. `--zoo` uses unmodified worlds. */
-  readonly provoke: Provocation;
-  /** Returns replacements for the ports of one worker incarnation. */
-  readonly spoil?: (ports: WorkerPorts, context: BugContext) => Partial<WorkerPorts>;
-  /** Patches production classes. Returns a function that undoes the patch. */
-  readonly plant?: () => () => void;
-};
 
 const isLog = (path: string): boolean =>
   path.endsWith(".log") && !/gofka-(metadata|history)/.test(path);
@@ -70,10 +37,10 @@ export const plantedBugs: readonly PlantedBug[] = [
     what: "a write is acknowledged while its sync is still in progress",
     provoke: { faults: { powerCut: 100 } },
     spoil: ({ disk }, { life }) => ({
-      disk: spoiltDisk(disk, (request, done, pass) => {
+      disk: faultyDisk(disk, (request, done, pass) => {
         if (request.operation !== "datasync" || !isLog(pathOf(request))) return false;
         pass(request, () => {});
-        return neverDone(life, done);
+        return fakeSuccess(life, done);
       }),
     }),
   },
@@ -82,8 +49,10 @@ export const plantedBugs: readonly PlantedBug[] = [
     what: "syncs of log files report success without syncing",
     provoke: { faults: { powerCut: 300 } },
     spoil: ({ disk }, { life }) => ({
-      disk: spoiltDisk(disk, (request, done) => {
-        return request.operation === "datasync" && isLog(pathOf(request)) && neverDone(life, done);
+      disk: faultyDisk(disk, (request, done) => {
+        return (
+          request.operation === "datasync" && isLog(pathOf(request)) && fakeSuccess(life, done)
+        );
       }),
     }),
   },
@@ -92,8 +61,8 @@ export const plantedBugs: readonly PlantedBug[] = [
     what: "a new file's directory entry is never synced",
     provoke: { faults: { powerCut: 300 } },
     spoil: ({ disk }, { life }) => ({
-      disk: spoiltDisk(disk, ({ operation }, done) => {
-        return operation === "syncDirectory" && neverDone(life, done);
+      disk: faultyDisk(disk, ({ operation }, done) => {
+        return operation === "syncDirectory" && fakeSuccess(life, done);
       }),
     }),
   },
@@ -108,7 +77,7 @@ export const plantedBugs: readonly PlantedBug[] = [
     what: "a failed sync is retried, and the second result is trusted",
     provoke: { faults: { diskError: 150, powerCut: 700 } },
     spoil: ({ disk }) => ({
-      disk: spoiltDisk(disk, (request, done, pass) => {
+      disk: faultyDisk(disk, (request, done, pass) => {
         if (request.operation !== "datasync") return false;
         pass(request, (outcome) => {
           if (outcome.ok) done(outcome);
@@ -123,7 +92,7 @@ export const plantedBugs: readonly PlantedBug[] = [
     what: "a short write on a full disk is treated as complete",
     provoke: { faults: { diskFull: 200 } },
     spoil: ({ disk }) => ({
-      disk: spoiltDisk(disk, (request, done, pass) => {
+      disk: faultyDisk(disk, (request, done, pass) => {
         if (request.operation !== "write") return false;
         const bytesWritten = request.args.chunks.reduce((sum, chunk) => sum + chunk.length, 0);
         pass(request, (outcome) => done(outcome.ok ? success({ bytesWritten }) : outcome));
@@ -169,10 +138,10 @@ export const plantedBugs: readonly PlantedBug[] = [
     what: "the clean shutdown marker isn't removed at startup",
     provoke: { faults: { restart: 400, powerCut: 600 }, unsynced: true, workers: 1 },
     spoil: ({ disk }, { life }) => ({
-      disk: spoiltDisk(disk, (request, done) => {
+      disk: faultyDisk(disk, (request, done) => {
         const mark =
           request.operation === "unlink" && pathOf(request).endsWith(CLEAN_SHUTDOWN_FILE);
-        return mark && neverDone(life, done);
+        return mark && fakeSuccess(life, done);
       }),
     }),
   },
@@ -181,7 +150,7 @@ export const plantedBugs: readonly PlantedBug[] = [
     what: "the recovery point is checkpointed beyond the synced offset",
     provoke: { faults: { powerCut: 300 } },
     spoil: ({ disk }) => ({
-      disk: spoiltDisk(disk, (request, done, pass) => {
+      disk: faultyDisk(disk, (request, done, pass) => {
         if (request.operation !== "write" || !pathOf(request).includes(RECOVERY_POINT_FILE)) {
           return false;
         }
@@ -205,9 +174,9 @@ export const plantedBugs: readonly PlantedBug[] = [
     what: "the log start offset checkpoint is never updated",
     provoke: { faults: { kill: 300 }, administrators: 1 },
     spoil: ({ disk }, { life }) => ({
-      disk: spoiltDisk(disk, (request, done) => {
+      disk: faultyDisk(disk, (request, done) => {
         const kept = request.operation === "rename" && pathOf(request).endsWith(LOG_START_FILE);
-        return kept && neverDone(life, done);
+        return kept && fakeSuccess(life, done);
       }),
     }),
   },
@@ -229,7 +198,7 @@ export const plantedBugs: readonly PlantedBug[] = [
   {
     name: "duplicate-window-of-four",
     what: "a partition remembers four batches per producer instead of five",
-    provoke: { faults: {}, retellers: 2 },
+    provoke: { faults: {}, resenders: 2 },
     plant: () =>
       replaceMethod(
         ProducerStates.prototype,
@@ -247,7 +216,7 @@ export const plantedBugs: readonly PlantedBug[] = [
   {
     name: "stale-producer-epoch-taken",
     what: "a batch with an old producer epoch is appended",
-    provoke: { faults: {}, retellers: 2 },
+    provoke: { faults: {}, resenders: 2 },
     plant: () => tolerate(INVALID_PRODUCER_EPOCH),
   },
   {
@@ -324,12 +293,10 @@ export const plantedBugs: readonly PlantedBug[] = [
       },
     }),
   },
-  ...bufferBugs,
   ...runtimeBugs,
   ...compactionBugs,
   ...groupBugs,
   ...transactionBugs,
-  ...passingBugs,
 ];
 
 /** Makes the producer state check ignore one error code. */

@@ -11,9 +11,9 @@ import { ActiveTask } from "../../../clients/streams/src/app/active-task.ts";
 import { StateUpdater } from "../../../clients/streams/src/app/state-updater.ts";
 import { TaskState } from "../../../clients/streams/src/state/task-state.ts";
 import { Task } from "../../../clients/streams/src/task/task.ts";
-import type { ClusterOdds } from "../worlds/cluster/plan.ts";
+import type { ClusterOverrides } from "../worlds/cluster/plan.ts";
 import { streamsWorld } from "../worlds/cluster/plan.ts";
-import type { ClusterBug } from "./cluster.ts";
+import type { ClusterBug } from "./planted-bug.ts";
 import { replaceMethod } from "../core/replace-method.ts";
 import type { StreamsDraw } from "../workload/streams/config.ts";
 
@@ -34,7 +34,10 @@ const restless: StreamsDraw = {
   powerCutPerMille: 0,
 };
 
-const world = (draw: Partial<StreamsDraw> = {}, means: ClusterOdds["means"] = {}): ClusterOdds => ({
+const world = (
+  draw: Partial<StreamsDraw> = {},
+  means: ClusterOverrides["means"] = {},
+): ClusterOverrides => ({
   ...streamsWorld,
   nodes: 1,
   means,

@@ -14,7 +14,7 @@ import { transactionActor } from "../../../src/actors/transaction/transaction.ts
 import { ErrorCode } from "../../../protocol/src/kafka/error-codes.ts";
 import { Log } from "../../../src/storage/log.ts";
 import { ProducerStates } from "../../../src/storage/producers/producer-states.ts";
-import type { PlantedBug } from "./single-node.ts";
+import type { PlantedBug } from "./planted-bug.ts";
 import { replaceMethod } from "../core/replace-method.ts";
 import type { TransactionDraw } from "../workload/transactions/config.ts";
 

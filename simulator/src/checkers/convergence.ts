@@ -14,7 +14,7 @@ import { nameOf, RECORDS_TOPIC } from "../workload/cluster-clients.ts";
 const AGREE_WITHIN_MS = 60_000;
 
 /** The parts of the world that these checks need. */
-export type Agreement = {
+export type ConvergenceContext = {
   readonly verdict: Verdict;
   readonly clients: ClusterClients;
   readonly nodeCount: number;
@@ -23,27 +23,27 @@ export type Agreement = {
   pass(spanMs: number): void;
 };
 
-export function mustAgree(agreement: Agreement): void {
-  const { verdict, clients } = agreement;
-  const probes = Array.from({ length: agreement.nodeCount }, (_, at) => `probe-${at + 1}`);
-  for (const [at, probe] of probes.entries()) takesChange(agreement, at + 1, probe);
-  const told = agreed(agreement, [...clients.changes.keys(), ...probes]);
+export function mustAgree(context: ConvergenceContext): void {
+  const { verdict, clients } = context;
+  const probes = Array.from({ length: context.nodeCount }, (_, at) => `probe-${at + 1}`);
+  for (const [at, probe] of probes.entries()) acceptsChange(context, at + 1, probe);
+  const reported = agreed(context, [...clients.changes.keys(), ...probes]);
   if (verdict.violation !== undefined) return;
   for (const probe of probes) {
-    verdict.hold(told.includes(probe), "no topic is lost", () => probe);
+    verdict.hold(reported.includes(probe), "no topic is lost", () => probe);
   }
   for (const [name, operations] of clients.changes) {
-    const isThere = told.includes(name);
-    const wrong = withoutOrder(operations, isThere);
+    const exists = reported.includes(name);
+    const wrong = withoutOrder(operations, exists);
     verdict.hold(wrong === undefined, "topic changes are linearizable", () => {
-      return `${name}, exists at the end: ${isThere}\n${wrong!.map((each) => lineOf(each)).join("\n")}`;
+      return `${name}, exists at the end: ${exists}\n${wrong!.map((each) => lineOf(each)).join("\n")}`;
     });
   }
 }
 
-function takesChange(agreement: Agreement, nodeId: number, name: string): void {
+function acceptsChange(context: ConvergenceContext, nodeId: number, name: string): void {
   let isMade = false;
-  const { admin, life } = agreement.clients.newClient(nodeId);
+  const { admin, life } = context.clients.newClient(nodeId);
   const again = (): void =>
     admin.createTopics([{ name, partitions: 1, replicationFactor: 1 }], (outcome) => {
       const code = outcome.ok ? outcome.value.topics[0]?.errorCode : undefined;
@@ -51,38 +51,38 @@ function takesChange(agreement: Agreement, nodeId: number, name: string): void {
       if (!isMade) life.after(100, "probe again", again);
     });
   again();
-  agreement.mustHappen("every node accepts a change", () => isMade, AGREE_WITHIN_MS);
+  context.mustHappen("every node accepts a change", () => isMade, AGREE_WITHIN_MS);
   life.end();
 }
 
 /** Polls until all nodes agree, because followers learn of a change slightly later. */
-function agreed(agreement: Agreement, names: readonly string[]): readonly string[] {
-  const { verdict } = agreement;
-  const untilMs = agreement.nowMs() + AGREE_WITHIN_MS;
+function agreed(context: ConvergenceContext, names: readonly string[]): readonly string[] {
+  const { verdict } = context;
+  const untilMs = context.nowMs() + AGREE_WITHIN_MS;
   for (;;) {
-    const told = Array.from({ length: agreement.nodeCount }, (_, at) =>
-      topicsToldBy(agreement, at + 1, names),
+    const reported = Array.from({ length: context.nodeCount }, (_, at) =>
+      topicsReportedBy(context, at + 1, names),
     );
     if (verdict.violation !== undefined) return [];
-    if (told.every((topics) => topics.join() === told[0]!.join())) return told[0]!;
-    verdict.hold(agreement.nowMs() < untilMs, "all nodes report the same topics", () => {
-      return told.map((topics, at) => `${nameOf(at + 1)}: ${topics.join()}`).join("; ");
+    if (reported.every((topics) => topics.join() === reported[0]!.join())) return reported[0]!;
+    verdict.hold(context.nowMs() < untilMs, "all nodes report the same topics", () => {
+      return reported.map((topics, at) => `${nameOf(at + 1)}: ${topics.join()}`).join("; ");
     });
-    agreement.pass(100);
+    context.pass(100);
   }
 }
 
-function topicsToldBy(
-  agreement: Agreement,
+function topicsReportedBy(
+  context: ConvergenceContext,
   nodeId: number,
   names: readonly string[],
 ): readonly string[] {
-  const { cluster, life } = agreement.clients.newClient(nodeId);
-  let isTold = false;
+  const { cluster, life } = context.clients.newClient(nodeId);
+  let hasResponded = false;
   cluster.refresh(names, () => {
-    isTold = true;
+    hasResponded = true;
   });
-  agreement.mustHappen("a node returns its topics", () => isTold, AGREE_WITHIN_MS);
+  context.mustHappen("a node returns its topics", () => hasResponded, AGREE_WITHIN_MS);
   const there = names.filter((name) => cluster.topic(name) !== undefined).sort();
   life.end();
   return there;
@@ -92,26 +92,25 @@ function lineOf({ operation, outcome, fromMs, toMs }: TopicOperation): string {
   return `${operation} ${outcome} ${fromMs.toFixed(1)}..${toMs.toFixed(1)}`;
 }
 
-
 const READ_WITHIN_MS = 60_000;
 
-type Owed = {
+type RecordExpectations = {
   /** False if enough disks were lost since the acknowledgement that the record may be gone. */
   readonly mustBeThere: (record: AckedRecord, leaderId: number) => boolean;
 };
 
-type Found = { readonly offset: number; readonly value: string };
+type ReadRecord = { readonly offset: number; readonly value: string };
 
 /** Returns the offset up to which each partition was read. */
-export function recordsAreThere(
-  agreement: Agreement,
-  { mustBeThere }: Owed,
+export function checkRecords(
+  context: ConvergenceContext,
+  { mustBeThere }: RecordExpectations,
 ): ReadonlyMap<number, number> {
-  const { clients, verdict } = agreement;
+  const { clients, verdict } = context;
   const { cluster, life } = clients.newClient(1);
   let isKnown = false;
   cluster.refresh([RECORDS_TOPIC], () => (isKnown = true));
-  agreement.mustHappen("a node returns the partition leaders", () => isKnown, READ_WITHIN_MS);
+  context.mustHappen("a node returns the partition leaders", () => isKnown, READ_WITHIN_MS);
   const leaderOf = (index: number): number =>
     cluster.topic(RECORDS_TOPIC)?.partitions.get(index)?.leaderId ?? -1;
   const owed = clients.acked.filter((record) => mustBeThere(record, leaderOf(record.partition)));
@@ -120,7 +119,7 @@ export function recordsAreThere(
     ends.set(partition, Math.max(ends.get(partition) ?? 0, offset + 1));
   }
   const read = new Map(ends);
-  const found = new Map<number, Found[]>([...ends.keys()].map((index) => [index, []]));
+  const found = new Map<number, ReadRecord[]>([...ends.keys()].map((index) => [index, []]));
   const fetcher = new Fetcher(cluster, { maxWaitMs: 100 }, (fetched) => {
     const { index, fetchOffset, errorCode, records } = fetched;
     if (errorCode !== ErrorCode.NONE) return fetchOffset;
@@ -135,7 +134,7 @@ export function recordsAreThere(
   });
   for (const index of ends.keys()) fetcher.assign(RECORDS_TOPIC, index, 0);
   const what = "acknowledged records can be read";
-  agreement.mustHappen(what, () => ends.size === 0, READ_WITHIN_MS);
+  context.mustHappen(what, () => ends.size === 0, READ_WITHIN_MS);
   if (verdict.violation !== undefined) return read;
   for (const [partition, records] of found) {
     const values = new Map(records.map(({ offset, value }) => [offset, value]));
@@ -154,7 +153,7 @@ export function recordsAreThere(
 }
 
 /** Returns the first record that is a duplicate, or follows one that its producer sent later. */
-function outOfOrder(records: readonly Found[]): Found | undefined {
+function outOfOrder(records: readonly ReadRecord[]): ReadRecord | undefined {
   const last = new Map<string, number>();
   return records.find(({ value }) => {
     const [producer = "", number] = value.split(" record ");

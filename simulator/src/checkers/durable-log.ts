@@ -41,7 +41,7 @@ const scans = new WeakMap<SimFile, Scanned>();
 /** Returns the partition's batches that would survive a power cut. */
 export function durableBatches(disk: SimDisk, directory: string): readonly DurableBatch[] {
   const batches: DurableBatch[] = [];
-  for (const [name, file] of disk.surelyIn(directory)) {
+  for (const [name, file] of disk.durableEntries(directory)) {
     if (file instanceof SimFile && name.endsWith(".log"))
       batches.push(...scan(file).batches.values());
   }
@@ -52,7 +52,7 @@ export function durableMetadata(disk: SimDisk, directory: string): DurableMetada
   const segments: Scanned[] = [];
   let snapshot: SnapshotId | undefined;
   let voteFile: SimFile | undefined;
-  for (const [name, file] of disk.surelyIn(directory)) {
+  for (const [name, file] of disk.durableEntries(directory)) {
     if (!(file instanceof SimFile)) continue;
     if (name === VOTE_FILE) voteFile = file;
     const id = snapshotIdOf(name);
@@ -80,13 +80,13 @@ export function durableMetadata(disk: SimDisk, directory: string): DurableMetada
 }
 
 function voteIn(file: SimFile): Vote | undefined {
-  const { content } = file.surely;
+  const { content } = file.durableState;
   const decoded = decodeVote(content.read(0, content.sizeBytes));
   return decoded.ok ? decoded.value : undefined;
 }
 
 function scan(file: SimFile): Scanned {
-  const { content, rewrites } = file.surely;
+  const { content, rewrites } = file.durableState;
   let scanned = scans.get(file);
   if (scanned === undefined || scanned.rewrites !== rewrites) {
     scanned = { rewrites, bytes: 0, batches: new Map() };

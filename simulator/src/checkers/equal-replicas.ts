@@ -33,7 +33,8 @@ export function checkEqualReplicas(
     verdict.hold(
       at < 0 && batches.length === first![1].length,
       "replicas have the same bytes below the high watermark",
-      () => `${name}: nodes ${first![0]} and ${nodeId} from ${batches[at]?.[0] ?? "the end"} onward`,
+      () =>
+        `${name}: nodes ${first![0]} and ${nodeId} from ${batches[at]?.[0] ?? "the end"} onward`,
     );
   }
 }

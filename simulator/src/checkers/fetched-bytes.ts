@@ -184,6 +184,5 @@ export function checkPlace(
   verdict.hold(send.outcome !== "refused", "a refused record is not in the log", () => {
     return `${partition.name}: record ${send.id} at offset ${offset}, refused with ${send.code}`;
   });
-  partition.idAt.set(offset, send.id);
-  if (place === undefined) partition.offsetOf.set(send.id, offset);
+  partition.observe(send.id, offset);
 }

@@ -6,12 +6,12 @@ import type { Commit, GroupHistory } from "../workload/groups/history.ts";
 import type { Verdict } from "../core/verdict.ts";
 
 /** `offset` is undefined if the group has no committed offset. */
-export type ToldOffset = { readonly key: string; readonly offset: number | undefined };
+export type FetchedOffset = { readonly key: string; readonly offset: number | undefined };
 
 export function checkCommitted(
   verdict: Verdict,
   group: GroupHistory,
-  { key, offset }: ToldOffset,
+  { key, offset }: FetchedOffset,
   askedAtMs: number,
 ): void {
   const commits = group.commits.get(key) ?? [];

@@ -54,7 +54,7 @@ export class OwnershipChecker {
     const who = whoIs(identity);
     this.names.add(who);
     group.ended.delete(who);
-    group.heardAtMs.set(who, this.nowMs());
+    group.confirmedAtMs.set(who, this.nowMs());
     // An assignment from before the group was recreated can arrive late.
     if (this.isNext(identity) && askedAtMs < group.firstEnteredAtMs) return;
     this.checkGeneration(identity, askedAtMs);
@@ -83,8 +83,8 @@ export class OwnershipChecker {
    * generation 1.
    */
   private mayBeOut(who: string): boolean {
-    const { ended, heardAtMs } = this.group;
-    return ended.has(who) || this.nowMs() - (heardAtMs.get(who) ?? 0) > this.sessionTimeoutMs;
+    const { ended, confirmedAtMs } = this.group;
+    return ended.has(who) || this.nowMs() - (confirmedAtMs.get(who) ?? 0) > this.sessionTimeoutMs;
   }
 
   /**
@@ -108,7 +108,7 @@ export class OwnershipChecker {
       verdict.hold(mayBegin, "generations only increase", () => {
         return `${group.groupId}: ${generationId} after ${group.latestGeneration}`;
       });
-      group.beginAnew(this.enteredAtMs - 0.001);
+      group.recreate(this.enteredAtMs - 0.001);
     }
     if (group.latestGeneration === -1) group.firstEnteredAtMs = this.enteredAtMs;
     if (generationId <= group.latestGeneration) return;
@@ -158,7 +158,7 @@ export class OwnershipChecker {
   alive(identity: Identity, askedAtMs: number): void {
     const { group } = this;
     const who = whoIs(identity);
-    group.heardAtMs.set(who, this.nowMs());
+    group.confirmedAtMs.set(who, this.nowMs());
     for (const [key, sinceMs] of this.held) {
       const grant = group.grants.get(key);
       if (grant === undefined || grant.who === who) continue;

@@ -25,10 +25,10 @@ const POLL_MS = 500;
 const LOOKS_FOR_COORDINATOR = 45;
 const metadataApi = { request: MetadataRequest, response: MetadataResponse };
 
-export type Badness = "down" | "paused" | "cutOff" | "deaf" | "mute" | "slow";
+export type LastingFault = "down" | "paused" | "cutOff" | "deaf" | "mute" | "slow";
 
 /** The parts of the world that this check needs. */
-export type Liveness = {
+export type LivenessContext = {
   readonly prng: Prng;
   readonly network: SimNetwork;
   readonly core: readonly SimNode[];
@@ -39,7 +39,12 @@ export type Liveness = {
 };
 
 /** Gives each node outside the core a fault that lasts until the world heals it. */
-export function stayBad({ prng, network, core, bad }: Liveness): readonly Badness[] {
+export function injectLastingFaults({
+  prng,
+  network,
+  core,
+  bad,
+}: LivenessContext): readonly LastingFault[] {
   return bad.map((node) => {
     const how = prng.pick(["down", "paused", "cutOff", "deaf", "mute", "slow"] as const);
     const { disk } = node;
@@ -56,7 +61,7 @@ export function stayBad({ prng, network, core, bad }: Liveness): readonly Badnes
   });
 }
 
-export function mustBeOfUse(liveness: Liveness): void {
+export function checkLiveness(liveness: LivenessContext): void {
   const { core, prng } = liveness;
   const nodeIds = core.map((node) => liveness.nodeIdOf(node));
   liveness.mustHappen("the core is up", () => core.every(({ state }) => state === "up"));

@@ -21,7 +21,7 @@ import type { Verdict } from "../core/verdict.ts";
 export const METADATA_DIRECTORY = "/data/gofka-metadata-0";
 
 /** A committed position in the log. The leader of term `byTerm` committed it first. */
-type Place = { readonly epoch: number; readonly end: number; readonly byTerm: number };
+type CommittedPosition = { readonly epoch: number; readonly end: number; readonly byTerm: number };
 
 type KnownDisk = { readonly nodeId: number; readonly directoryId: string; readonly key: string };
 
@@ -35,8 +35,8 @@ export class RaftWatch {
   private readonly disks = new Map<SimDisk, KnownDisk>();
   private readonly leaders = new Map<number, number>();
   private readonly votes = new Map<string, number>();
-  private readonly told = new Map<string, number>();
-  private readonly committed = new Map<number, Place>();
+  private readonly sentTerms = new Map<string, number>();
+  private readonly committed = new Map<number, CommittedPosition>();
   /** Each batch's checksum and predecessor, keyed by its epoch and end offset. */
   private readonly batches = new Map<string, string>();
   private readonly voters = new Map<number, string>();
@@ -103,7 +103,7 @@ export class RaftWatch {
         return this.sent(state, effect.to, effect.message);
       case "sendEntries":
       case "sendSnapshot":
-        return this.tells(state, effect.message.term);
+        return this.sendsTerm(state, effect.message.term);
       case "answerRead": {
         const from = this.reads.get(state)?.get(effect.read) ?? 0;
         this.hold(
@@ -127,19 +127,19 @@ export class RaftWatch {
   // Terms and votes
 
   private sent(state: RaftState, to: number, message: RaftMessage): void {
-    this.tells(state, message.term);
+    this.sendsTerm(state, message.term);
     if (message.kind === "voteReply" && message.granted) this.votesFor(state, to);
   }
 
   /** Checks the disk the first time that a node sends each term. */
-  private tells(state: RaftState, term: number): void {
+  private sendsTerm(state: RaftState, term: number): void {
     const key = this.keyOf(state);
-    const known = this.told.get(key) ?? 0;
+    const known = this.sentTerms.get(key) ?? 0;
     this.hold(term >= known, "a term never decreases", () => {
       return `node ${state.nodeId} sends term ${term} after ${known}`;
     });
     if (term <= known) return;
-    this.told.set(key, term);
+    this.sentTerms.set(key, term);
     const { vote, lastEpoch } = this.onDisk(state);
     this.hold(
       Math.max(vote?.term ?? 0, lastEpoch) >= term,
@@ -247,9 +247,13 @@ export class RaftWatch {
     if (end <= this.committedEnd) return;
     const leads = state.role.name === "leader" || effects.some((e) => e.effect === "stepDown");
     this.hold(leads, "no node commits before the leader", () => `node ${nodeId}, ${end}`);
-    this.hold(epoch === term, "only entries from the current term are committed by majority", () => {
-      return `${end} of epoch ${epoch} by node ${nodeId} in term ${term}`;
-    });
+    this.hold(
+      epoch === term,
+      "only entries from the current term are committed by majority",
+      () => {
+        return `${end} of epoch ${epoch} by node ${nodeId} in term ${term}`;
+      },
+    );
     this.isOnMajority(state, epoch, end);
     this.committedEnd = end;
     if (votersOf(state).every(({ directoryId }) => directoryId !== null)) this.pinned = state;

@@ -19,7 +19,7 @@ import { replaceMethod } from "../core/replace-method.ts";
 import type { Verdict } from "../core/verdict.ts";
 import { checkEqualReplicas } from "./equal-replicas.ts";
 
-type Replicated = {
+type ReplicaWatchOptions = {
   readonly topic: string;
   readonly minInSync: number;
   /** True if acknowledged records must be on disk. Otherwise only the logs are compared. */
@@ -32,24 +32,28 @@ type Replicated = {
   readonly nowMs: () => number;
 };
 
-type Led = { readonly leader: number; readonly leaderEpoch: number; readonly sinceMs: number };
+type Leadership = {
+  readonly leader: number;
+  readonly leaderEpoch: number;
+  readonly sinceMs: number;
+};
 
-type Acked = { readonly offset: number; readonly crc: number };
+type AckedBatch = { readonly offset: number; readonly crc: number };
 
 const NO_LEADER = -1;
 
 export class ReplicaWatch {
   readonly #verdict: Verdict;
-  readonly #about: Replicated;
+  readonly #about: ReplicaWatchOptions;
   /** Latest acknowledged batch of each partition. */
-  readonly #acked = new Map<number, Acked>();
+  readonly #acked = new Map<number, AckedBatch>();
   readonly #seen = new Map<number, PartitionRegistration>();
-  readonly #led = new Map<number, Led>();
+  readonly #led = new Map<number, Leadership>();
   readonly #registered: RegisteredDisks;
   /** Checksums by directory, epoch and offset. */
   readonly #batches = new Map<string, number>();
 
-  constructor(verdict: Verdict, about: Replicated) {
+  constructor(verdict: Verdict, about: ReplicaWatchOptions) {
     this.#verdict = verdict;
     this.#about = about;
     this.#registered = new RegisteredDisks(about.disksOf);
@@ -139,7 +143,7 @@ export class ReplicaWatch {
   }
 
   /** Returns the leader in the newest metadata on any node, and when it took over. */
-  leaderOf(partition: number): Led | undefined {
+  leaderOf(partition: number): Leadership | undefined {
     return this.#led.get(partition);
   }
 

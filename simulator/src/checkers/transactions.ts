@@ -6,25 +6,25 @@ import { readText } from "../workload/transactions/ledger.ts";
 import type { Transaction } from "../workload/transactions/ledger.ts";
 import type { Verdict } from "../core/verdict.ts";
 
-export type ShownRecord = { readonly offset: number; readonly text: string };
+export type VisibleRecord = { readonly offset: number; readonly text: string };
 
 /** All committed records that a reader saw in one offset range of a partition. */
-export type Shown = {
+export type VisibleRange = {
   readonly topic: string;
   readonly index: number;
   readonly from: number;
   readonly to: number;
-  readonly records: readonly ShownRecord[];
+  readonly records: readonly VisibleRecord[];
 };
 
 const nameOf = ({ topic, index }: { topic: string; index: number }): string => `${topic}-${index}`;
 
 /** A visible record must belong to a transaction whose commit was requested and not rejected. */
-export function checkShown(
+export function checkVisible(
   verdict: Verdict,
   transactions: readonly Transaction[],
   partition: { readonly topic: string; readonly index: number },
-  { offset, text }: ShownRecord,
+  { offset, text }: VisibleRecord,
 ): void {
   const transaction = transactions[readText(text)?.transaction ?? -1];
   const where = (): string => `${nameOf(partition)}@${offset}: ${text}`;
@@ -42,13 +42,13 @@ export function checkShown(
 export function checkTransactions(
   verdict: Verdict,
   transactions: readonly Transaction[],
-  all: readonly Shown[],
+  all: readonly VisibleRange[],
 ): void {
   const shown = new Map<string, string>();
   for (const partition of all) {
     checkOrder(verdict, transactions, partition);
     for (const record of partition.records) {
-      checkShown(verdict, transactions, partition, record);
+      checkVisible(verdict, transactions, partition, record);
       const before = shown.get(record.text);
       const place = `${nameOf(partition)}@${record.offset}`;
       verdict.hold(before === undefined, "a transactional record appears once", () => {
@@ -59,16 +59,16 @@ export function checkTransactions(
   }
   for (const { id, fate, written, transactionalId } of transactions) {
     const missing = written.filter(({ text }) => !shown.has(text));
-    const tell = (): string => {
+    const detail = (): string => {
       const first = missing[0]!;
       const lacks = `${missing.length} of its ${written.length} records are missing`;
       return `transaction ${id} of ${transactionalId}: ${lacks}, the first in ${nameOf(first)}`;
     };
     if (fate === "committed") {
-      verdict.hold(missing.length === 0, "read_committed sees every committed record", tell);
+      verdict.hold(missing.length === 0, "read_committed sees every committed record", detail);
     }
     const isWhole = missing.length === 0 || missing.length === written.length;
-    verdict.hold(isWhole, "no transaction is torn", tell);
+    verdict.hold(isWhole, "no transaction is torn", detail);
   }
 }
 
@@ -76,7 +76,7 @@ export function checkTransactions(
 function checkOrder(
   verdict: Verdict,
   transactions: readonly Transaction[],
-  partition: Shown,
+  partition: VisibleRange,
 ): void {
   const last = new Map<string, number>();
   for (const { offset, text } of partition.records) {
@@ -91,7 +91,7 @@ function checkOrder(
 }
 
 /** The amounts of all transfers must add up to zero. */
-export function checkMoney(verdict: Verdict, topic: string, all: readonly Shown[]): void {
+export function checkMoney(verdict: Verdict, topic: string, all: readonly VisibleRange[]): void {
   const records = all.filter((each) => each.topic === topic).flatMap((each) => each.records);
   const sum = records.reduce((total, { text }) => total + (readText(text)?.amount ?? 0), 0);
   verdict.hold(sum === 0, "the sum of money never changes", () => `it is ${sum} in ${topic}`);
@@ -104,7 +104,7 @@ export function checkMoney(verdict: Verdict, topic: string, all: readonly Shown[
 export function checkCopies(
   verdict: Verdict,
   { from, to }: { readonly from: string; readonly to: string },
-  all: readonly Shown[],
+  all: readonly VisibleRange[],
 ): void {
   for (const source of all.filter(({ topic }) => topic === from)) {
     const target = all.find(({ topic, index }) => topic === to && index === source.index);
@@ -121,7 +121,11 @@ export function checkCopies(
 }
 
 /** An earlier read must match the final contents of the same offset range. */
-export function checkAgreement(verdict: Verdict, earlier: Shown, all: readonly Shown[]): void {
+export function checkAgreement(
+  verdict: Verdict,
+  earlier: VisibleRange,
+  all: readonly VisibleRange[],
+): void {
   const { topic, index, from, to, records } = earlier;
   const whole = all.find((each) => each.topic === topic && each.index === index);
   const now = whole?.records.filter(({ offset }) => offset >= from && offset < to) ?? [];
@@ -132,9 +136,9 @@ export function checkAgreement(verdict: Verdict, earlier: Shown, all: readonly S
   const isSame = at < 0 && records.length === now.length;
   verdict.hold(isSame, "all read_committed readers see the same records", () => {
     const place = at < 0 ? now.length : at;
-    const told = (record: ShownRecord | undefined): string =>
+    const describe = (record: VisibleRecord | undefined): string =>
       record === undefined ? "nothing more" : `${record.text} at ${record.offset}`;
     const range = `${nameOf(earlier)} from ${from} to ${to}`;
-    return `${range}: first ${told(records[place])}, later ${told(now[place])}`;
+    return `${range}: first ${describe(records[place])}, later ${describe(now[place])}`;
   });
 }

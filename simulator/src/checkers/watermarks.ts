@@ -22,7 +22,7 @@ export class WatermarkChecker {
   }
 
   /** `deaths` is the number of worker crashes before this response. */
-  heard(
+  check(
     partition: PartitionHistory,
     { highWatermark, logStartOffset }: { highWatermark: number; logStartOffset: number },
     deaths: number,

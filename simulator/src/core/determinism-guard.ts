@@ -14,7 +14,7 @@ const forbidden: readonly Forbidden[] = [
 ];
 
 /** Returns a function that restores the originals. */
-export function forbidChance(): () => void {
+export function forbidNondeterminism(): () => void {
   const kept = forbidden.map(([owner, name]) => Object.getOwnPropertyDescriptor(owner, name));
   for (const [owner, name] of forbidden) {
     const forbid = (): never => {

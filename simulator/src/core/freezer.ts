@@ -12,26 +12,26 @@ import type {
 type Timer = { handle: TimerHandle; isOver: boolean };
 
 export class Freezer {
-  private isFrozen = false;
+  private frozen = false;
   private readonly timers: (() => void)[] = [];
   private readonly held: (() => void)[] = [];
 
-  get standsStill(): boolean {
-    return this.isFrozen;
+  get isFrozen(): boolean {
+    return this.frozen;
   }
 
   /** True if the process is running and no events are queued. */
   get isThrough(): boolean {
-    return !this.isFrozen && this.held.length === 0 && this.timers.length === 0;
+    return !this.frozen && this.held.length === 0 && this.timers.length === 0;
   }
 
   freeze(): void {
-    this.isFrozen = true;
+    this.frozen = true;
   }
 
   thaw(): void {
-    this.isFrozen = false;
-    while (!this.isFrozen) {
+    this.frozen = false;
+    while (!this.frozen) {
       const run = this.timers.shift() ?? this.held.shift();
       if (run === undefined) return;
       run();

@@ -8,18 +8,18 @@ import type { Life } from "../core/life.ts";
 
 type Done = (outcome: Outcome<unknown>) => void;
 
-export type Misdeed = (request: DiskRequest, done: Done, pass: Disk["submit"]) => boolean;
+export type Interceptor = (request: DiskRequest, done: Done, pass: Disk["submit"]) => boolean;
 
 /** `intercept` returns true if it has handled the operation. */
-export function spoiltDisk(disk: Disk, misdeed: Misdeed): Disk {
+export function faultyDisk(disk: Disk, intercept: Interceptor): Disk {
   const pass: Disk["submit"] = (request, done) => disk.submit(request, done);
   return {
-    submit: (request, done) => (misdeed(request, done, pass) ? undefined : pass(request, done)),
+    submit: (request, done) => (intercept(request, done, pass) ? undefined : pass(request, done)),
   };
 }
 
 /** Reports success for an operation without running it. */
-export function neverDone(life: Life, done: Done): true {
+export function fakeSuccess(life: Life, done: Done): true {
   life.after(0.1, "spoilt disk", () => done(success(null)));
   return true;
 }

@@ -42,9 +42,9 @@ export class SimConnection implements Connection {
     const { network } = machine;
     this.out = new Pipe(network.prng, network.options, {
       travel: (arrive) => network.travel(machine.name, peerMachine.name, arrive),
-      bytes: (chunk) => this.peer?.hearBytes(chunk),
-      ended: () => this.peer?.hearEnd(),
-      drained: () => this.hearDrained(),
+      bytes: (chunk) => this.peer?.receiveBytes(chunk),
+      ended: () => this.peer?.receiveEnd(),
+      drained: () => this.onDrained(),
     });
     machine.add(this);
     // The kernel closes a dead process's sockets.
@@ -61,9 +61,9 @@ export class SimConnection implements Connection {
   }
 
   /** Starts delivering events to the owner. Incoming bytes wait until then. */
-  tell(events: ConnectionEvents): void {
+  attach(events: ConnectionEvents): void {
     this.events = events;
-    if (!this.isOpen) this.tellClosed();
+    if (!this.isOpen) this.emitClosed();
     else if (!this.paused) this.peer?.out.resume();
   }
 
@@ -119,7 +119,7 @@ export class SimConnection implements Connection {
     const { peer } = this;
     this.out.forgetUnsent();
     this.close(failure("ECONNRESET", "torn by the network"));
-    peer?.life.after(laterMs, "torn", () => peer.hearReset("torn by the network"));
+    peer?.life.after(laterMs, "torn", () => peer.receiveReset("torn by the network"));
   }
 
   /** Fault: the machine loses power without notifying the peer. */
@@ -132,40 +132,40 @@ export class SimConnection implements Connection {
     // The peer finds out by keep-alive, which can take a minute.
     const { prng, scheduler } = this.machine.network;
     const delayMs = prng.float() * (prng.below(2) === 0 ? 2_000 : 60_000);
-    scheduler.after(delayMs, "keep-alive", () => this.denyEverything());
+    scheduler.after(delayMs, "keep-alive", () => this.resetPeer());
   }
 
   /** Resets the peer once the machine is back, because it no longer knows the connection. */
-  denyEverything(): void {
+  resetPeer(): void {
     const { peer } = this;
     if (peer === undefined || !peer.isOpen) return;
-    if (this.machine.powered) return peer.hearReset("the peer doesn't know this connection");
+    if (this.machine.powered) return peer.receiveReset("the peer doesn't know this connection");
     const { network } = this.machine;
-    network.scheduler.after(100, "retransmission", () => this.denyEverything());
+    network.scheduler.after(100, "retransmission", () => this.resetPeer());
   }
 
-  hearBytes(chunk: Uint8Array): void {
+  receiveBytes(chunk: Uint8Array): void {
     // A closed socket responds to data with a reset.
     if (this.ending === "closed") return this.sendReset("the other side is closed");
-    if (this.ending === "vanished") return this.denyEverything();
+    if (this.ending === "vanished") return this.resetPeer();
     if (!this.isOpen || !this.life.alive) return;
     this.life.scheduler.trace.noteBytes(chunk);
     this.events?.bytes(chunk);
   }
 
-  hearEnd(): void {
+  receiveEnd(): void {
     if (!this.isOpen || !this.life.alive || this.peerEnded) return;
     this.peerEnded = true;
     this.closeWhenFlushed();
   }
 
-  hearReset(detail: string): void {
+  receiveReset(detail: string): void {
     if (!this.isOpen || !this.life.alive) return;
     this.out.close();
     this.close(failure("ECONNRESET", detail));
   }
 
-  private hearDrained(): void {
+  private onDrained(): void {
     this.life.after(0.001, "drained", () => {
       if (!this.isOpen || this.out.unsentBytes > 0) return;
       if (this.peerEnded) this.closeWhenFlushed();
@@ -185,17 +185,17 @@ export class SimConnection implements Connection {
   private sendReset(detail: string): void {
     const { peer, machine, peerMachine } = this;
     this.out.close();
-    machine.network.travel(machine.name, peerMachine.name, () => peer?.hearReset(detail));
+    machine.network.travel(machine.name, peerMachine.name, () => peer?.receiveReset(detail));
   }
 
   private close(fault: Outcome<null>): void {
     this.ending = "closed";
     this.fault = fault;
     this.machine.remove(this);
-    if (this.events !== undefined) this.tellClosed();
+    if (this.events !== undefined) this.emitClosed();
   }
 
-  private tellClosed(): void {
+  private emitClosed(): void {
     this.life.after(0.001, "closed", () => {
       const { events } = this;
       this.events = undefined;
@@ -217,7 +217,7 @@ export type WireOptions = {
 };
 
 /** Maximum number of deliveries scheduled at once for segments that queued up during a pause. */
-const HEARINGS_MAX = 16;
+const DELIVERIES_MAX = 16;
 
 type PipeEvents = {
   /** Schedules an arrival. The pipe preserves order regardless of the delays. */
@@ -244,7 +244,7 @@ class Pipe {
   /** Bytes sent but not yet delivered. */
   private windowUsed = 0;
   private paused = false;
-  private hearings = 0;
+  private deliveries = 0;
   private closed = false;
 
   constructor(prng: Prng, wire: WireOptions, events: PipeEvents) {
@@ -300,7 +300,7 @@ class Pipe {
   resume(): void {
     if (!this.paused) return;
     this.paused = false;
-    this.hearMoreLater();
+    this.scheduleDeliveries();
   }
 
   private pump(): void {
@@ -341,7 +341,7 @@ class Pipe {
       const first = this.travelling.shift();
       if (this.closed || first === undefined) return;
       this.arrived.push(first);
-      if (!this.paused) this.hear();
+      if (!this.paused) this.deliver();
     });
   }
 
@@ -349,19 +349,19 @@ class Pipe {
    * Schedules one event per queued segment, so that another pause holds back the rest. Only a few
    * are scheduled ahead, because a pause wastes them.
    */
-  private hearMoreLater(): void {
-    while (this.hearings < Math.min(this.arrived.length, HEARINGS_MAX)) {
-      this.hearings += 1;
+  private scheduleDeliveries(): void {
+    while (this.deliveries < Math.min(this.arrived.length, DELIVERIES_MAX)) {
+      this.deliveries += 1;
       this.events.travel(() => {
-        this.hearings -= 1;
+        this.deliveries -= 1;
         if (this.paused || this.closed) return;
-        this.hear();
-        if (!this.paused) this.hearMoreLater();
+        this.deliver();
+        if (!this.paused) this.scheduleDeliveries();
       });
     }
   }
 
-  private hear(): void {
+  private deliver(): void {
     const segment = this.arrived.shift();
     if (segment === undefined) return;
     if (segment === "end") return this.events.ended();

@@ -58,7 +58,7 @@ export class SimFile extends MemoryFile {
    * The content that survives a power cut. `rewrites` increases on every change that may not be a
    * pure append.
    */
-  get surely(): { readonly content: MemoryFile; readonly rewrites: number } {
+  get durableState(): { readonly content: MemoryFile; readonly rewrites: number } {
     return { content: this.durable, rewrites: this.rewrites };
   }
 
@@ -159,7 +159,7 @@ export class DiskImage {
   }
 
   /** Returns the directory's durable entries, or an empty map if it doesn't exist. */
-  surelyIn(path: string): ReadonlyMap<string, MemoryNode<SimFile>> {
+  durableEntries(path: string): ReadonlyMap<string, MemoryNode<SimFile>> {
     let directory: MemoryNode<SimFile> | undefined = this.tree.root;
     for (const name of path.split("/").filter((each) => each !== "")) {
       if (!(directory instanceof MemoryDirectory)) return nothing;

@@ -210,8 +210,8 @@ export class SimDisk {
   }
 
   /** Returns the directory entries that would survive a power cut. */
-  surelyIn(path: string): ReadonlyMap<string, MemoryNode<SimFile>> {
-    return this.image.surelyIn(path);
+  durableEntries(path: string): ReadonlyMap<string, MemoryNode<SimFile>> {
+    return this.image.durableEntries(path);
   }
 
   get usedBytes(): number {

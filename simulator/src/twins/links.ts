@@ -35,7 +35,7 @@ export class SimPort {
 
   listen(listener: SimPort["listener"]): void {
     this.listener = listener;
-    for (let waiting = this.inbox.length; waiting > 0; waiting--) this.hearLater();
+    for (let waiting = this.inbox.length; waiting > 0; waiting--) this.scheduleDelivery();
   }
 
   /** The other end receives all earlier messages before it sees the close. */
@@ -48,11 +48,11 @@ export class SimPort {
   private arrive(item: Received | null): void {
     if (!this.open) return;
     this.inbox.push(item);
-    if (this.listener !== undefined) this.hearLater();
+    if (this.listener !== undefined) this.scheduleDelivery();
   }
 
   /** Schedules delivery of the oldest message, so random delays can't reorder them. */
-  private hearLater(): void {
+  private scheduleDelivery(): void {
     const delayMs = crossingMs(this.prng);
     this.life.after(delayMs, "link", () => {
       const item = this.inbox.shift();

@@ -7,12 +7,12 @@ export class SimLog implements Logger {
   private readonly scheduler: Scheduler;
   private readonly who: string;
   /** Called for every event, so that a checker can react to `error` and `fatal`. */
-  private readonly heard: Logger["write"] | undefined;
+  private readonly onEvent: Logger["write"] | undefined;
 
-  constructor(scheduler: Scheduler, who: string, heard?: Logger["write"]) {
+  constructor(scheduler: Scheduler, who: string, onEvent?: Logger["write"]) {
     this.scheduler = scheduler;
     this.who = who;
-    this.heard = heard;
+    this.onEvent = onEvent;
   }
 
   write(level: LogLevel, event: string, fields: Readonly<Record<string, unknown>>): void {
@@ -21,6 +21,6 @@ export class SimLog implements Logger {
     trace.line(this.scheduler.nowMs(), () => {
       return `${this.who} ${level} ${event} ${JSON.stringify(fields)}`;
     });
-    this.heard?.(level, event, fields);
+    this.onEvent?.(level, event, fields);
   }
 }

@@ -72,10 +72,6 @@ export class SimNetwork {
     }
   }
 
-  isCut(from: string, to: string): boolean {
-    return this.cuts.has(`${from}>${to}`);
-  }
-
   /** Calls `arrive` after a random delay. If the link is cut by then, the packet is held. */
   travel(from: string, to: string, arrive: () => void): void {
     this.scheduler.after(this.delayMs(from === to), this.labelOf(from, to), () => {

@@ -58,7 +58,7 @@ export class SimPeerStream implements PeerStream {
   /** Messages in flight, in order. `null` marks a clean close. */
   private travelling: (Uint8Array | null)[] = [];
   private travellingBytes = 0;
-  private asksForPatience = false;
+  private hasBackpressure = false;
   private ending = false;
   private over = false;
   private outcome: Outcome<null> = success(null);
@@ -87,7 +87,7 @@ export class SimPeerStream implements PeerStream {
   /** Starts delivering messages, including those that have already arrived. */
   attach(events: PeerStreamEvents): void {
     this.events = events;
-    if (this.over) return this.tellClosed();
+    if (this.over) return this.emitClosed();
     const { peer } = this;
     for (let waiting = this.early; waiting > 0; waiting--) {
       this.life.after(0.001, "early message", () => peer?.arrive(this));
@@ -104,8 +104,8 @@ export class SimPeerStream implements PeerStream {
     }
     this.travellingBytes += bytes.byteLength;
     this.push(parts.length === 1 ? bytes.slice() : bytes);
-    if (this.travellingBytes > this.highWaterBytes) this.asksForPatience = true;
-    return !this.asksForPatience;
+    if (this.travellingBytes > this.highWaterBytes) this.hasBackpressure = true;
+    return !this.hasBackpressure;
   }
 
   close(): void {
@@ -144,10 +144,10 @@ export class SimPeerStream implements PeerStream {
     this.outcome = outcome;
     this.travelling = [];
     this.peers.streams.delete(this);
-    if (this.events !== undefined) this.tellClosed();
+    if (this.events !== undefined) this.emitClosed();
   }
 
-  private tellClosed(): void {
+  private emitClosed(): void {
     this.life.after(0.001, "stream closed", () => this.events?.closed(this.outcome));
   }
 
@@ -172,12 +172,11 @@ export class SimPeerStream implements PeerStream {
       return;
     }
     this.travellingBytes -= item.byteLength;
-    if (item.byteLength > peer.messageBytesMax)
-      return peer.break("message too large", "tooLarge");
+    if (item.byteLength > peer.messageBytesMax) return peer.break("message too large", "tooLarge");
     peer.life.scheduler.trace.noteBytes(item);
     peer.events?.message(item);
-    if (!this.asksForPatience || this.travellingBytes > this.highWaterBytes / 4) return;
-    this.asksForPatience = false;
+    if (!this.hasBackpressure || this.travellingBytes > this.highWaterBytes / 4) return;
+    this.hasBackpressure = false;
     this.life.after(0.001, "stream drained", () => !this.over && this.events?.drained());
   }
 }

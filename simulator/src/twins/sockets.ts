@@ -18,7 +18,7 @@ import type {
 import { SimConnection } from "./connection.ts";
 import type { Life } from "../core/life.ts";
 import type { SimNetwork } from "./network.ts";
-import { meetAsNodes, shakeHands } from "./tls.ts";
+import { nodeHandshake, clientHandshake } from "./tls.ts";
 
 const CONNECT_TIMEOUT_MS = 10_000;
 const FIRST_FREE_PORT = 40_000;
@@ -97,7 +97,7 @@ export class SimMachine {
 
   /** Resets all connections that a power cut left half-open. */
   endHalfOpen(): void {
-    for (const end of this.vanished.splice(0)) end.denyEverything();
+    for (const end of this.vanished.splice(0)) end.resetPeer();
   }
 
   addVanished(end: SimConnection): void {
@@ -200,7 +200,9 @@ export class SimSockets implements NodeSockets {
       const listener = listeners.length === 0 ? undefined : network.prng.pick(listeners);
       const ends = listener === undefined ? undefined : this.join(target, to, listener.life);
       const shaken =
-        tls?.isNode === true ? meetAsNodes(listener?.nodeTls, tls) : shakeHands(listener?.tls, tls);
+        tls?.isNode === true
+          ? nodeHandshake(listener?.nodeTls, tls)
+          : clientHandshake(listener?.tls, tls);
       if (ends !== undefined) {
         ends.theirs.certifiedName = shaken.certifiedName;
         ends.theirs.certifiedNode = shaken.nodes?.dials;
@@ -211,15 +213,17 @@ export class SimSockets implements NodeSockets {
         if (!waiting) return ends?.ours.destroy();
         settle(() => {
           if (ends === undefined) {
-            return events.closed(failure("ECONNREFUSED", `nothing is listening on port ${to.port}`));
+            return events.closed(
+              failure("ECONNREFUSED", `nothing is listening on port ${to.port}`),
+            );
           }
           if (ends.ours.isOpen) events.opened(ends.ours);
-          ends.ours.tell(events);
+          ends.ours.attach(events);
         });
       });
       if (ends === undefined) return;
       if (shaken.refused === null) {
-        return ends.theirs.tell(listener!.events.connection(ends.theirs));
+        return ends.theirs.attach(listener!.events.connection(ends.theirs));
       }
       ends.theirs.destroy();
       listener!.events.refused?.(ends.theirs.remote, shaken.refused);

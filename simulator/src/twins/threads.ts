@@ -89,15 +89,15 @@ export class SimThreads implements Threads {
     end: WorkerEnd,
     events: StartEvents,
   ): void {
-    const tell = (): void => {
+    const notify = (): void => {
       this.process.after(1 + this.prng.float() * 20, "worker ended", () => {
         this.workers.delete(workerIndex);
         events.ended(end);
         worker.settleUnanswered();
       });
     };
-    if (this.options.quiesce === undefined) tell();
-    else this.options.quiesce(workerIndex, worker.life, tell);
+    if (this.options.quiesce === undefined) notify();
+    else this.options.quiesce(workerIndex, worker.life, notify);
   }
 }
 

@@ -15,7 +15,7 @@ export type Handshake = {
   readonly nodes?: { readonly dials: number; readonly listens: number };
 };
 
-export function shakeHands(
+export function clientHandshake(
   listens: TlsSettings | undefined,
   dials: TlsDialOptions | undefined,
 ): Handshake {
@@ -38,12 +38,13 @@ export function shakeHands(
 }
 
 /** Handshake between two nodes. Node 3's certificate is `authority/3`. */
-export function meetAsNodes(
+export function nodeHandshake(
   listens: TlsSettings | undefined,
   { authorities, own }: TlsDialOptions,
 ): Handshake {
   const refused = (why: string): Handshake => ({ refused: why, certifiedName: null });
-  if (listens === undefined || own === undefined) return refused("one side has no node certificate");
+  if (listens === undefined || own === undefined)
+    return refused("one side has no node certificate");
   const dials = nameBy(listens.authorities, own.certificates);
   const answers = nameBy(authorities, listens.certificates);
   if (dials === null || answers === null) return refused("a node's certificate isn't trusted");

@@ -10,7 +10,7 @@ const EARLIEST = -2;
 const LATEST = -1;
 const TOPIC = 2;
 
-export class Administering {
+export class AdminClient {
   quiet = false;
   readonly underWay = 0;
   private readonly client: SimClient;
@@ -97,11 +97,11 @@ export class Administering {
     const offset = this.client.prng.pick(known);
     // Delete only a few records, because a mostly empty log reveals few bugs.
     if (offset > partition.deletableUpTo + 50) return;
-    partition.deletableUpTo = Math.max(partition.deletableUpTo, offset);
+    partition.deletionRequested(offset);
     this.admin.deleteRecords(partition.topic, partition.index, offset, (outcome) => {
       if (!outcome.ok || outcome.value.errorCode !== ErrorCode.NONE) return;
       const { lowWatermark } = outcome.value;
-      partition.deletedUpTo = Math.max(partition.deletedUpTo, Math.min(lowWatermark, offset));
+      partition.deletionAcknowledged(Math.min(lowWatermark, offset));
       this.client.stage.verdict.hold(
         lowWatermark >= offset || partition.lossGeneration > 0,
         "an acknowledged deletion has taken effect",
@@ -157,9 +157,9 @@ export class Administering {
       const result = outcome.ok ? outcome.value.responses[0] : undefined;
       if (result?.errorCode !== ErrorCode.NONE) return void this.unsettled.add(`${name} ${value}`);
       this.admin.describeConfigs(TOPIC, name, (described) => {
-        const told = described.ok ? described.value.results[0] : undefined;
-        if (told?.errorCode !== ErrorCode.NONE) return;
-        const now = told.configs.find((config) => config.name === key)?.value;
+        const resource = described.ok ? described.value.results[0] : undefined;
+        if (resource?.errorCode !== ErrorCode.NONE) return;
+        const now = resource.configs.find((config) => config.name === key)?.value;
         // A change whose response was lost can take effect at any later time. So can one sent
         // since.
         const late = this.unsettled.has(`${name} ${now}`) || this.turns.get(name) !== turn;

@@ -4,83 +4,83 @@
 import type { Prng } from "../../../src/base/prng.ts";
 import type { WorldConfig } from "../worlds/single/config.ts";
 import { TransactionWork } from "./transactions/workload.ts";
-import { Administering } from "./admin.ts";
-import { Consuming } from "./consumer.ts";
+import { AdminClient } from "./admin.ts";
+import { ConsumerClient } from "./consumer.ts";
 import { GroupMember } from "./groups/member.ts";
-import { GroupWatching } from "./groups/offset-watcher.ts";
-import { Pipelining } from "./pipeliner.ts";
-import { Producing } from "./producer.ts";
-import { Retelling } from "./resender.ts";
+import { OffsetWatcher } from "./groups/offset-watcher.ts";
+import { PipeliningClient } from "./pipeliner.ts";
+import { ProducerClient } from "./producer.ts";
+import { ResendingClient } from "./resender.ts";
 import type { SimClient } from "./sim-client.ts";
-import { Vandal } from "./vandal.ts";
+import { MalformedClient } from "./malformed-client.ts";
 
-const RETELLING_PAUSE_MS = 30;
+const RESEND_PAUSE_MS = 30;
 const PIPELINING_PAUSE_MS = 500;
 const ADMINISTERING_PAUSE_MS = 150;
-const VANDAL_PAUSE_MS = 200;
+const MALFORMED_PAUSE_MS = 200;
 const WATCHING_PAUSE_MS = 400;
 
 type Job = (client: SimClient) => { quiet: boolean; readonly underWay: number };
-type Employed = { client: SimClient; work: ReturnType<Job>; readonly job: Job };
+type RunningJob = { client: SimClient; work: ReturnType<Job>; readonly job: Job };
 
-export class Workforce {
+export class ClientPool {
   readonly transactions: TransactionWork | undefined;
-  private readonly employed: Employed[] = [];
+  private readonly running: RunningJob[] = [];
   private readonly newClient: () => SimClient;
 
   constructor(config: WorldConfig, newClient: () => SimClient) {
     this.newClient = newClient;
     for (const options of config.producers) {
-      this.employ((client) => new Producing(client, options));
+      this.add((client) => new ProducerClient(client, options));
     }
     for (const options of [...config.consumers, ...config.crowd]) {
-      this.employ((client) => {
-        const consuming = new Consuming(client, options);
+      this.add((client) => {
+        const consuming = new ConsumerClient(client, options);
         consuming.start((topic, index) => anOffset(client, topic, index));
         return resting();
       });
     }
-    for (let count = config.retellers; count > 0; count--) {
-      this.employ((client) => new Retelling(client, RETELLING_PAUSE_MS));
+    for (let count = config.resenders; count > 0; count--) {
+      this.add((client) => new ResendingClient(client, RESEND_PAUSE_MS));
     }
     for (let count = config.pipeliners; count > 0; count--) {
-      this.employ((client) => new Pipelining(client, PIPELINING_PAUSE_MS));
+      this.add((client) => new PipeliningClient(client, PIPELINING_PAUSE_MS));
     }
     for (let count = config.administrators; count > 0; count--) {
-      this.employ((client) => new Administering(client, ADMINISTERING_PAUSE_MS));
+      this.add((client) => new AdminClient(client, ADMINISTERING_PAUSE_MS));
     }
-    for (let count = config.vandals; count > 0; count--) {
-      this.employ((client) => {
+    for (let count = config.malformedClients; count > 0; count--) {
+      this.add((client) => {
         const machine = client.stage.machines.get(client.name);
-        if (machine !== undefined) new Vandal(client, machine, VANDAL_PAUSE_MS);
+        if (machine !== undefined) new MalformedClient(client, machine, MALFORMED_PAUSE_MS);
         return resting();
       });
     }
     for (const draw of config.groups) {
       for (let place = 0; place < draw.members; place++) {
-        this.employ((client) => new GroupMember(client, draw, place));
+        this.add((client) => new GroupMember(client, draw, place));
       }
     }
     if (config.transactions !== undefined) {
       this.transactions = new TransactionWork(config.transactions);
       for (const job of this.transactions.jobs()) {
-        this.employ((client) => job(client.transactional()));
+        this.add((client) => job(client.transactional()));
       }
     }
     if (config.groups.length > 0) {
       const groupIds = config.groups.map(({ options }) => options.groupId);
-      this.employ((client) => new GroupWatching(client, groupIds, WATCHING_PAUSE_MS));
+      this.add((client) => new OffsetWatcher(client, groupIds, WATCHING_PAUSE_MS));
     }
   }
 
   groupMembers(): GroupMember[] {
-    const works: unknown[] = this.employed.map(({ work }) => work);
+    const works: unknown[] = this.running.map(({ work }) => work);
     return works.filter((work) => work instanceof GroupMember);
   }
 
   /** Creates a persistent producer for probing the node after the faults have stopped. */
-  static probing(client: SimClient): Producing {
-    return new Producing(client, {
+  static probing(client: SimClient): ProducerClient {
+    return new ProducerClient(client, {
       acks: -1,
       idempotent: true,
       lingerMs: 0,
@@ -96,29 +96,29 @@ export class Workforce {
 
   /** Fault: kills a random client and starts a replacement. */
   replaceOne(prng: Prng): void {
-    const employed = prng.pick(this.employed);
-    employed.client.end();
-    employed.client = this.newClient();
-    employed.work = employed.job(employed.client);
+    const running = prng.pick(this.running);
+    running.client.end();
+    running.client = this.newClient();
+    running.work = running.job(running.client);
   }
 
   /** Stops all clients from starting new work. */
   quiet(): void {
-    for (const { work } of this.employed) work.quiet = true;
+    for (const { work } of this.running) work.quiet = true;
   }
 
   /** Returns the number of records whose outcome is still pending. */
   underWay(): number {
-    return this.employed.reduce((sum, { work }) => sum + work.underWay, 0);
+    return this.running.reduce((sum, { work }) => sum + work.underWay, 0);
   }
 
   end(): void {
-    for (const { client } of this.employed) client.end();
+    for (const { client } of this.running) client.end();
   }
 
-  private employ(job: Job): void {
+  private add(job: Job): void {
     const client = this.newClient();
-    this.employed.push({ client, job, work: job(client) });
+    this.running.push({ client, job, work: job(client) });
   }
 }
 

@@ -12,7 +12,7 @@ import {
 import type { Verdict } from "../core/verdict.ts";
 import type { ClusterClient } from "./cluster-clients.ts";
 import { RECORDS_TOPIC } from "./cluster-clients.ts";
-import { commitAlone } from "./groups/standalone-commit.ts";
+import { commitStandalone } from "./groups/standalone-commit.ts";
 
 const PAUSE_MS = 60;
 const LATEST = -1n;
@@ -21,7 +21,7 @@ const listApi = { request: ListOffsetsRequest, response: ListOffsetsResponse };
 
 type Mark = { readonly end: number; readonly leaderEpoch: number; readonly atMs: number };
 
-export type Witnessed = {
+export type WitnessContext = {
   readonly verdict: Verdict;
   readonly nowMs: () => number;
   /** True if the partition may have lost acknowledged records since that time. */
@@ -30,16 +30,16 @@ export type Witnessed = {
 
 export class ClusterWitness {
   /** Number of end offsets received, and the last acknowledged commit. */
-  told = 0;
+  responses = 0;
   committed = 0;
   readonly #client: ClusterClient;
-  readonly #about: Witnessed;
+  readonly #about: WitnessContext;
   readonly #link: CoordinatorLink;
   readonly #marks = new Map<number, Mark>();
   #asked = 0;
   #next = 0;
 
-  constructor(client: ClusterClient, about: Witnessed) {
+  constructor(client: ClusterClient, about: WitnessContext) {
     this.#client = client;
     this.#about = about;
     this.#link = new CoordinatorLink(client.cluster, GROUP);
@@ -77,15 +77,19 @@ export class ClusterWitness {
     cluster.callBroker(leaderId, listApi, body, (outcome) => {
       const answer = outcome.ok ? outcome.value.topics[0]?.partitions[0] : undefined;
       if (answer?.errorCode !== ErrorCode.NONE) return cluster.refresh([RECORDS_TOPIC], again);
-      this.#hear(partitionIndex, { end: answer.offset, leaderEpoch, atMs: this.#about.nowMs() });
+      this.#checkMark(partitionIndex, {
+        end: answer.offset,
+        leaderEpoch,
+        atMs: this.#about.nowMs(),
+      });
       again();
     });
   }
 
-  #hear(partition: number, mark: Mark): void {
+  #checkMark(partition: number, mark: Mark): void {
     const { verdict, mayGoBack } = this.#about;
     const known = this.#marks.get(partition);
-    this.told += 1;
+    this.responses += 1;
     this.#marks.set(partition, mark);
     if (known === undefined || mayGoBack(partition, known.atMs)) return;
     verdict.hold(known.end <= mark.end, "a reported high watermark never decreases", () => {
@@ -100,7 +104,7 @@ export class ClusterWitness {
     const { life, cluster } = this.#client;
     const offset = ++this.#asked;
     const commit = { groupId: GROUP, topic: RECORDS_TOPIC, offset };
-    commitAlone(cluster, this.#link, commit, (isAcked) => {
+    commitStandalone(cluster, this.#link, commit, (isAcked) => {
       if (isAcked) this.committed = offset;
       life.after(PAUSE_MS, "witness commits", () => this.#commit());
     });

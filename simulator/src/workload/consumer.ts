@@ -12,21 +12,21 @@ import type { SimClient } from "./sim-client.ts";
 const EARLIEST = -2;
 const LATEST = -1;
 
-export class Consuming {
+export class ConsumerClient {
   private readonly client: SimClient;
   private readonly marks: WatermarkChecker;
   private readonly admin: Admin;
   private readonly fetcher: Fetcher;
-  private readonly heard: ((fetched: Fetched, records: LoggedRecord[]) => void) | undefined;
+  private readonly onFetched: ((fetched: Fetched, records: LoggedRecord[]) => void) | undefined;
 
   /** `onFetched` receives the result of each fetch after it's checked. */
   constructor(
     client: SimClient,
     options: FetcherOptions,
-    heard?: (fetched: Fetched, records: LoggedRecord[]) => void,
+    onFetched?: (fetched: Fetched, records: LoggedRecord[]) => void,
   ) {
     this.client = client;
-    this.heard = heard;
+    this.onFetched = onFetched;
     this.marks = new WatermarkChecker(client.stage.verdict, client.name);
     this.admin = new Admin(client.cluster);
     this.fetcher = new Fetcher(client.cluster, options, (fetched) => this.fetched(fetched));
@@ -76,9 +76,9 @@ export class Consuming {
     }
     if (errorCode !== ErrorCode.NONE) return fetchOffset;
     const marks = { highWatermark, logStartOffset };
-    this.marks.heard(partition, marks, this.client.stage.deaths());
+    this.marks.check(partition, marks, this.client.stage.deaths());
     const records = checkFetchedBytes(verdict, history, partition, fetched);
-    this.heard?.(fetched, records);
+    this.onFetched?.(fetched, records);
     // Continue after the last batch, not the last record, because compaction may leave an empty
     // batch.
     return offsetBehind(fetched.records) ?? fetchOffset;

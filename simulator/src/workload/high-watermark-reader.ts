@@ -25,7 +25,7 @@ export class HighWatermarkReader {
   readonly #client: ClusterClient;
   readonly #about: ReadNodes;
   /** Last high watermark by partition and leader epoch. */
-  readonly #told = new Map<string, number>();
+  readonly #highWatermarks = new Map<string, number>();
 
   constructor(client: ClusterClient, about: ReadNodes) {
     this.#client = client;
@@ -65,7 +65,7 @@ export class HighWatermarkReader {
       if (answer?.errorCode === ErrorCode.NONE) {
         this.#mayServe(nodeId, partition, askedMs);
         if (currentLeaderEpoch >= 0) {
-          this.#hear(partition, currentLeaderEpoch, Number(answer.highWatermark));
+          this.#checkHighWatermark(partition, currentLeaderEpoch, Number(answer.highWatermark));
         }
       }
       next();
@@ -74,10 +74,10 @@ export class HighWatermarkReader {
 
   #mayServe(nodeId: number, partition: number, askedMs: number): void {
     const { nodes, watch, verdict } = this.#about;
-    const { stoodStill } = nodes[nodeId - 1]!;
+    const { lastPause } = nodes[nodeId - 1]!;
     const { leader, sinceMs } = watch.leaderOf(partition)!;
-    if (stoodStill === undefined) return;
-    const { fromMs, toMs } = stoodStill;
+    if (lastPause === undefined) return;
+    const { fromMs, toMs } = lastPause;
     // A node doesn't detect shorter pauses, because it can't be replaced that quickly.
     if (toMs - fromMs < REPLACED_WITHIN_MS) return;
     // A request sent before the pause may also have been served before it.
@@ -87,11 +87,11 @@ export class HighWatermarkReader {
     });
   }
 
-  #hear(partition: number, leaderEpoch: number, highWatermark: number): void {
+  #checkHighWatermark(partition: number, leaderEpoch: number, highWatermark: number): void {
     const { watch, verdict } = this.#about;
     const key = `${partition} in epoch ${leaderEpoch}`;
-    const before = this.#told.get(key) ?? 0;
-    this.#told.set(key, highWatermark);
+    const before = this.#highWatermarks.get(key) ?? 0;
+    this.#highWatermarks.set(key, highWatermark);
     const what = "a high watermark never decreases under one leader";
     verdict.hold(before <= highWatermark, what, () => `${key}: ${before}, then ${highWatermark}`);
     if (highWatermark > 0) watch.visible(partition, highWatermark - 1);

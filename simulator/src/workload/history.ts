@@ -81,6 +81,24 @@ export class PartitionHistory {
     return number;
   }
 
+  deletionRequested(offset: number): void {
+    this.deletableUpTo = Math.max(this.deletableUpTo, offset);
+  }
+
+  deletionAcknowledged(offset: number): void {
+    this.deletedUpTo = Math.max(this.deletedUpTo, offset);
+  }
+
+  wallClockMoved(): void {
+    this.clockMoved = true;
+  }
+
+  /** Records that a read or an acknowledgement placed this record at this offset. */
+  observe(id: number, offset: number): void {
+    this.idAt.set(offset, id);
+    if (!this.offsetOf.has(id)) this.offsetOf.set(id, offset);
+  }
+
   /** Called after a power cut or a failed sync. */
   maybeLost(atMs: number): void {
     if (this.promise.survivesPowerCut) return;
@@ -95,10 +113,10 @@ export class History {
   readonly sends: Send[] = [];
   private readonly partitions = new Map<string, PartitionHistory>();
   private readonly promises = new Map<string, TopicPromise>();
-  private readonly material: MaterialSeed;
+  private readonly material: RecordGenerator;
 
   constructor(seed: number) {
-    this.material = new MaterialSeed(new Prng(seed, "material"));
+    this.material = new RecordGenerator(new Prng(seed, "material"));
   }
 
   promiseTopic(topic: string, promise: TopicPromise): void {
@@ -123,14 +141,6 @@ export class History {
 
   all(): PartitionHistory[] {
     return [...this.partitions.values()];
-  }
-
-  /** Drops all guarantees for a deleted topic. */
-  forgetTopic(topic: string): void {
-    for (const [key, partition] of this.partitions) {
-      if (partition.topic === topic) this.partitions.delete(key);
-    }
-    this.promises.delete(topic);
   }
 
   /** Creates and tracks a new, unique record. */
@@ -168,10 +178,6 @@ export class History {
     if (delivery.kind === "ok") send.offset = delivery.offset;
     else send.code = delivery.code;
   }
-
-  pending(): Send[] {
-    return this.sends.filter(({ outcome }) => outcome === "pending");
-  }
 }
 
 // Each generated value starts with the record's id, and its other bytes are derived from that id.
@@ -181,7 +187,7 @@ const MAGIC = 0x60fa;
 /** A tombstone has no value, so it carries its id in this header. */
 const ID_HEADER = "id";
 
-class MaterialSeed {
+class RecordGenerator {
   private readonly prng: Prng;
 
   constructor(prng: Prng) {

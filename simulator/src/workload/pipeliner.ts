@@ -10,7 +10,7 @@ const VERSION = 12;
 /** More than a connection's in-flight limit, so the node pauses and resumes the socket. */
 const REQUESTS = { least: 110, most: 250 };
 
-export class Pipelining {
+export class PipeliningClient {
   quiet = false;
   /** Its requests are read-only, so there's nothing to wait for. */
   readonly underWay = 0;

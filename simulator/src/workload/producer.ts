@@ -9,20 +9,20 @@ import { checkPlace } from "../checkers/fetched-bytes.ts";
 import type { Send } from "./history.ts";
 import type { SimClient } from "./sim-client.ts";
 
-export type ProducingOptions = Required<Omit<ProducerOptions, "retryWithinMs">> & {
+export type ProducerClientOptions = Required<Omit<ProducerOptions, "retryWithinMs">> & {
   readonly meanPauseMs: number;
   readonly burstMax: number;
   readonly underWayMax: number;
 };
 
-export class Producing {
+export class ProducerClient {
   quiet = false;
   underWay = 0;
   private readonly client: SimClient;
-  private readonly options: ProducingOptions;
+  private readonly options: ProducerClientOptions;
   private readonly producer: Producer;
 
-  constructor(client: SimClient, options: ProducingOptions) {
+  constructor(client: SimClient, options: ProducerClientOptions) {
     this.client = client;
     this.options = options;
     this.producer = new Producer(client.cluster, options);

@@ -6,13 +6,13 @@ import type { LoggedRecord } from "../checkers/fetched-bytes.ts";
 import { offsetBehind } from "../checkers/fetched-bytes.ts";
 import type { WholeLog } from "../checkers/whole-log.ts";
 import type { PartitionHistory } from "./history.ts";
-import { Consuming } from "./consumer.ts";
+import { ConsumerClient } from "./consumer.ts";
 import type { SimClient } from "./sim-client.ts";
 
 const EARLIEST = -2;
 const LATEST = -1;
 
-type Reading = {
+type PartitionRead = {
   readonly partition: PartitionHistory;
   start: number;
   end: number;
@@ -26,7 +26,7 @@ export function readWholeLogs(
   done: (logs: (readonly [PartitionHistory, WholeLog])[]) => void,
 ): void {
   const { topics, history } = client.stage;
-  const readings = new Map<string, Reading>();
+  const readings = new Map<string, PartitionRead>();
   for (const { name, partitions } of topics) {
     for (let index = 0; index < partitions; index++) {
       const partition = history.partition(name, index);
@@ -40,7 +40,7 @@ export function readWholeLogs(
     done(all.map(({ partition, start, end, records }) => [partition, logOf(start, end, records)]));
   };
   const options = { minBytes: 1, maxWaitMs: 100, sessions: false };
-  const consuming = new Consuming(client, options, (fetched, records) => {
+  const consuming = new ConsumerClient(client, options, (fetched, records) => {
     const reading = readings.get(`${fetched.topic}-${fetched.index}`)!;
     reading.records.push(...records);
     reading.readTo = offsetBehind(fetched.records) ?? reading.readTo;
@@ -67,7 +67,7 @@ export function readWholeLogs(
   });
 }
 
-function isRead({ start, end, readTo }: Reading): boolean {
+function isRead({ start, end, readTo }: PartitionRead): boolean {
   return start >= 0 && end >= 0 && Math.max(start, readTo) >= end;
 }
 
@@ -79,7 +79,7 @@ function logOf(start: number, end: number, records: readonly LoggedRecord[]): Wh
 
 function askOffset(
   client: SimClient,
-  { partition }: Reading,
+  { partition }: PartitionRead,
   timestamp: number,
   done: (offset: number) => void,
 ): void {

@@ -23,10 +23,14 @@ const WINDOW = 5;
 const produceApi = { request: ProduceRequest, response: ProduceResponse };
 const initApi = { request: InitProducerIdRequest, response: InitProducerIdResponse };
 
-type Told = { readonly bytes: Uint8Array; readonly baseOffset: number; readonly deaths: number };
-type Answer = { readonly errorCode: number; readonly baseOffset: number };
+type AckedBatch = {
+  readonly bytes: Uint8Array;
+  readonly baseOffset: number;
+  readonly deaths: number;
+};
+type ProduceResult = { readonly errorCode: number; readonly baseOffset: number };
 
-export class Retelling {
+export class ResendingClient {
   quiet = false;
   /** The world doesn't wait for this client's records. */
   readonly underWay = 0;
@@ -38,7 +42,7 @@ export class Retelling {
   private producerId = -1;
   private epoch = 0;
   private sequence = 0;
-  private window: Told[] = [];
+  private window: AckedBatch[] = [];
   private number = 0;
 
   constructor(client: SimClient, meanPauseMs: number) {
@@ -86,15 +90,15 @@ export class Retelling {
   private act(): void {
     if (this.quiet) return this.later(() => this.act());
     const { prng } = this.client;
-    if (this.window.length > 0 && prng.below(3) === 0) this.retell();
-    else if (this.window.length > 0 && prng.below(8) === 0) this.speakAsZombie();
-    else this.tell();
+    if (this.window.length > 0 && prng.below(3) === 0) this.resend();
+    else if (this.window.length > 0 && prng.below(8) === 0) this.sendStaleEpoch();
+    else this.sendNew();
   }
 
-  private tell(): void {
+  private sendNew(): void {
     const { client, topic, index } = this;
     const { history, verdict } = client.stage;
-    const from = this.voice();
+    const from = this.sender();
     const sends = Array.from({ length: client.prng.between(1, 3) }, () =>
       history.newSend({ topic, index }, from, client.clock.wallMs()),
     );
@@ -118,22 +122,22 @@ export class Retelling {
     });
   }
 
-  private retell(): void {
+  private resend(): void {
     const { client } = this;
     const { verdict, history } = client.stage;
-    const told = client.prng.pick(this.window);
-    const newest = this.window.at(-1) === told;
+    const acked = client.prng.pick(this.window);
+    const newest = this.window.at(-1) === acked;
     const partition = history.partition(this.topic, this.index);
     const { lossGeneration } = partition;
-    this.produce(told.bytes, (answer) => {
+    this.produce(acked.bytes, (answer) => {
       if (answer === undefined) return this.later(() => this.begin());
       // As in Kafka, a producer snapshot keeps only each producer's last batch.
-      const remembered = newest || told.deaths === client.stage.deaths();
-      if (remembered && partition.lossGeneration === lossGeneration && !isPassing(answer)) {
-        const same = answer.errorCode === ErrorCode.NONE && answer.baseOffset === told.baseOffset;
+      const remembered = newest || acked.deaths === client.stage.deaths();
+      if (remembered && partition.lossGeneration === lossGeneration && !isTransient(answer)) {
+        const same = answer.errorCode === ErrorCode.NONE && answer.baseOffset === acked.baseOffset;
         verdict.hold(same, "a resent batch gets its original offset", () => {
           const { errorCode, baseOffset } = answer;
-          const was = `was at ${told.baseOffset}`;
+          const was = `was at ${acked.baseOffset}`;
           return `${partition.name}: ${was}, got error ${errorCode} and offset ${baseOffset}`;
         });
       }
@@ -143,14 +147,14 @@ export class Retelling {
   }
 
   /** Bumps the epoch with one batch, then sends another with the old epoch. */
-  private speakAsZombie(): void {
+  private sendStaleEpoch(): void {
     const { client, topic, index } = this;
     const { history, verdict } = client.stage;
     const before = { epoch: this.epoch, sequence: this.sequence };
     this.epoch += 1;
     this.sequence = 0;
     this.window = [];
-    const from = this.voice();
+    const from = this.sender();
     const { lossGeneration } = history.partition(topic, index);
     const raised = history.newSend({ topic, index }, from, client.clock.wallMs());
     this.produce(this.batch([raised], this.epoch, 0), (answer) => {
@@ -180,7 +184,7 @@ export class Retelling {
   }
 
   /** Uses one name per producer id, because ordering holds only within an id. */
-  private voice(): { name: string; idempotent: boolean; acks: number } {
+  private sender(): { name: string; idempotent: boolean; acks: number } {
     return { name: `${this.client.name}.${this.number}`, idempotent: true, acks: -1 };
   }
 
@@ -190,7 +194,7 @@ export class Retelling {
     return buildBatch(records, { compression: "none", producerId, producerEpoch, baseSequence });
   }
 
-  private produce(bytes: Uint8Array, done: (answer: Answer | undefined) => void): void {
+  private produce(bytes: Uint8Array, done: (answer: ProduceResult | undefined) => void): void {
     const { topic, index, connection } = this;
     const topicId = this.client.cluster.topic(topic)?.topicId ?? "";
     const partitionData = [{ index, records: bytes }];
@@ -206,7 +210,7 @@ export class Retelling {
 }
 
 /** Errors that mean the partition is temporarily unavailable, and say nothing about the batch. */
-function isPassing({ errorCode }: Answer): boolean {
+function isTransient({ errorCode }: ProduceResult): boolean {
   return (
     errorCode === ErrorCode.NOT_LEADER_OR_FOLLOWER ||
     errorCode === ErrorCode.KAFKA_STORAGE_ERROR ||

@@ -34,8 +34,6 @@ export type Stage = {
   readonly topics: readonly { readonly name: string; readonly partitions: number }[];
   /** Returns the number of worker and node crashes so far. */
   deaths(): number;
-  /** True while a fault is active or may still have effects. */
-  troubled(): boolean;
 };
 
 export class SimClient {
@@ -108,7 +106,6 @@ export class SimClient {
     this.life.end();
   }
 }
-
 
 export function allPartitions(topics: Stage["topics"]): TopicPartition[] {
   return topics.flatMap(({ name: topic, partitions }) =>

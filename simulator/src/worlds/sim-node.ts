@@ -31,7 +31,7 @@ import { LifeDisk } from "../twins/life-disk.ts";
 import { SimLog } from "../twins/log.ts";
 import type { SimPeerNetwork } from "../twins/peers.ts";
 import { SimPeers } from "../twins/peers.ts";
-import type { PlantedBug } from "../bugs/single-node.ts";
+import type { PlantedBug } from "../bugs/planted-bug.ts";
 import { SimRandom } from "../twins/random.ts";
 import type { Scheduler } from "../core/scheduler.ts";
 import { SimSockets } from "../twins/sockets.ts";
@@ -83,7 +83,7 @@ export class SimNode {
    */
   readonly writesLostMs: number[] = [];
   /** The current process's most recent pause. */
-  stoodStill: { readonly fromMs: number; readonly toMs: number } | undefined;
+  lastPause: { readonly fromMs: number; readonly toMs: number } | undefined;
   /** A data directory was deleted or has failed under this process. The metadata may still count on it. */
   lacksDirectory = false;
   private pausedMs = 0;
@@ -217,14 +217,14 @@ export class SimNode {
 
   /** Pauses the process, like SIGSTOP. */
   pause(): void {
-    if (this.state === "down" || this.freezer.standsStill) return;
+    if (this.state === "down" || this.freezer.isFrozen) return;
     this.pausedMs = this.scheduler.nowMs();
     this.freezer.freeze();
   }
 
   resume(): void {
-    if (this.freezer.standsStill) {
-      this.stoodStill = { fromMs: this.pausedMs, toMs: this.scheduler.nowMs() };
+    if (this.freezer.isFrozen) {
+      this.lastPause = { fromMs: this.pausedMs, toMs: this.scheduler.nowMs() };
     }
     this.freezer.thaw();
   }
@@ -270,7 +270,7 @@ export class SimNode {
     this.workers.clear();
     this.state = "down";
     this.lacksDirectory = false;
-    this.stoodStill = undefined;
+    this.lastPause = undefined;
     this.disk.kill();
     this.freezer.thaw();
     if (clean) return;

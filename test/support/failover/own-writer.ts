@@ -28,5 +28,5 @@ export function ownWriter(client: Client, topic: string, partition: number): Wri
     isOver = true;
     return written;
   };
-  return { name: "the TypeScript client", heard, end };
+  return { name: "the Node.js client", heard, end };
 }

@@ -84,7 +84,7 @@ export class FailoverStory<Node extends FailingNode = FailingNode> {
       );
       const silences = this.writers.map(({ heard }) => heard.silenceMs);
       (this.silencesMs[fault.name] ??= []).push(Math.max(...silences));
-      await this.until(`groups read on after ${fault.name} of node ${leader.nodeId}`, () =>
+      await this.until(`groups resume reading after ${fault.name} of node ${leader.nodeId}`, () =>
         this.groups.every((group, at) => group.read > read[at]!),
       );
     } finally {

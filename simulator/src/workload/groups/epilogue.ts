@@ -24,7 +24,7 @@ import type { Verdict } from "../../core/verdict.ts";
 import type { SimClient } from "../sim-client.ts";
 import { allPartitions } from "../sim-client.ts";
 import type { GroupMember } from "./member.ts";
-import type { Workforce } from "../client-pool.ts";
+import type { ClientPool } from "../client-pool.ts";
 
 /**
  * Longer than a paused member needs to learn that it was removed, and longer than the gap between
@@ -34,12 +34,12 @@ const STABLE_FOR_MS = 1_500;
 const MARGIN_MS = 15_000;
 const READ_WITHIN_MS = 120_000;
 const STILL_WITHIN_MS = 65_000;
-const TOLD_WITHIN_MS = 30_000;
+const DESCRIBED_WITHIN_MS = 30_000;
 
 /** The parts of the world that these checks need. */
 type Epilogue = {
   readonly config: WorldConfig;
-  readonly workforce: Workforce;
+  readonly clientPool: ClientPool;
   readonly verdict: Verdict;
   readonly prng: Prng;
   nowMs(): number;
@@ -52,7 +52,7 @@ type Epilogue = {
 };
 
 export function groupEpilogue(epilogue: Epilogue): void {
-  const { config, verdict, workforce } = epilogue;
+  const { config, verdict, clientPool } = epilogue;
   if (config.groups.length === 0) return;
   let sinceMs = Infinity;
   const areStable = (): boolean => {
@@ -65,24 +65,24 @@ export function groupEpilogue(epilogue: Epilogue): void {
   const haveRead = (): boolean => config.groups.every((draw) => hasReadAll(epilogue, draw));
   epilogue.mustHappen("every group reads to the end", haveRead, READ_WITHIN_MS);
   if (verdict.violation !== undefined) return;
-  for (const member of workforce.groupMembers()) member.still = true;
-  const areStill = (): boolean => workforce.groupMembers().every(({ commits }) => commits === 0);
+  for (const member of clientPool.groupMembers()) member.still = true;
+  const areStill = (): boolean => clientPool.groupMembers().every(({ commits }) => commits === 0);
   epilogue.mustHappen("every commit is settled", areStill, STILL_WITHIN_MS);
   // A member that paused before the faults stopped may have been removed since, and has to rejoin.
   epilogue.mustHappen("every group is stable after commits stop", areStable, withinMs);
   if (verdict.violation !== undefined) return;
-  const before = generations(workforce);
+  const before = generations(clientPool);
   const sessions = config.groups.map(({ options }) => options.sessionTimeoutMs);
   // A delayed response followed by a delayed heartbeat can exceed a short session timeout.
   if (2 * delayMsMax(config.network) >= Math.min(...sessions)) return;
   stayAsTheyAre(epilogue, before, 1.5 * Math.max(...sessions));
   if (verdict.violation !== undefined || Math.min(...sessions) < LONG_SESSION_MS) return;
-  const portraits = takePortraits(epilogue);
+  const snapshots = takeSnapshots(epilogue);
   epilogue.restart(epilogue.prng.pick(["orderly", "killed"]));
-  const after = takePortraits(epilogue);
-  for (const [groupId, portrait] of portraits) {
-    verdict.hold(after.get(groupId) === portrait, "a group is unchanged after a restart", () => {
-      return `${groupId}: ${portrait}\n  is now ${after.get(groupId)}`;
+  const after = takeSnapshots(epilogue);
+  for (const [groupId, snapshot] of snapshots) {
+    verdict.hold(after.get(groupId) === snapshot, "a group is unchanged after a restart", () => {
+      return `${groupId}: ${snapshot}\n  is now ${after.get(groupId)}`;
     });
   }
   stayAsTheyAre(epilogue, before, Math.max(...sessions));
@@ -90,20 +90,20 @@ export function groupEpilogue(epilogue: Epilogue): void {
 
 function stayAsTheyAre(epilogue: Epilogue, before: string, forMs: number): void {
   epilogue.pass(forMs);
-  const now = generations(epilogue.workforce);
+  const now = generations(epilogue.clientPool);
   epilogue.verdict.hold(now === before, "a stable group doesn't rebalance", () => {
     return `${before}\n  is now ${now}`;
   });
 }
 
-function takePortraits(epilogue: Epilogue): ReadonlyMap<string, string> {
+function takeSnapshots(epilogue: Epilogue): ReadonlyMap<string, string> {
   const { config } = epilogue;
   const client = epilogue.newClient();
-  const portraits = new GroupPortraits(client, config.groups);
-  const areTaken = (): boolean => portraits.taken.size === config.groups.length;
-  epilogue.mustHappen("a healed node describes its groups", areTaken, TOLD_WITHIN_MS);
+  const snapshots = new GroupSnapshots(client, config.groups);
+  const areTaken = (): boolean => snapshots.taken.size === config.groups.length;
+  epilogue.mustHappen("a healed node describes its groups", areTaken, DESCRIBED_WITHIN_MS);
   client.end();
-  return portraits.taken;
+  return snapshots.taken;
 }
 
 /** Allows time to detect a lost response, expire a dead member's session, and rebalance twice. */
@@ -112,8 +112,8 @@ function boundOf({ requestTimeoutMs }: WorldConfig, { options }: GroupDraw): num
   return requestTimeoutMs + 4 * sessionTimeoutMs + 4 * maxPollIntervalMs + MARGIN_MS;
 }
 
-function membersOf({ workforce }: Epilogue, draw: GroupDraw): GroupMember[] {
-  return workforce.groupMembers().filter((member) => member.draw === draw);
+function membersOf({ clientPool }: Epilogue, draw: GroupDraw): GroupMember[] {
+  return clientPool.groupMembers().filter((member) => member.draw === draw);
 }
 
 /** True if all members have joined and every partition is assigned. */
@@ -134,8 +134,8 @@ function hasReadAll(epilogue: Epilogue, draw: GroupDraw): boolean {
   });
 }
 
-function generations(workforce: Workforce): string {
-  const members = workforce.groupMembers().map(({ draw, consumer }) => {
+function generations(clientPool: ClientPool): string {
+  const members = clientPool.groupMembers().map(({ draw, consumer }) => {
     const { memberId, generationId } = consumer?.identity ?? { memberId: "away", generationId: -1 };
     return `${draw.options.groupId} ${memberId} ${generationId}`;
   });
@@ -152,14 +152,14 @@ const describeConsumerApi = {
 };
 const AGAIN_MS = 100;
 
-type Described = {
+type DescribeResponse = {
   readonly groups: readonly {
     readonly errorCode: number;
     readonly members: readonly { readonly memberId: string }[];
   }[];
 };
 
-class GroupPortraits {
+class GroupSnapshots {
   private readonly client: SimClient;
   /** Completed snapshots by group id. */
   readonly taken = new Map<string, string>();
@@ -179,7 +179,7 @@ class GroupPortraits {
     const again = (): void => {
       this.client.clock.startTimer(AGAIN_MS, () => this.take(draw));
     };
-    const described = (outcome: Outcome<Described>): void => {
+    const described = (outcome: Outcome<DescribeResponse>): void => {
       const group = outcome.ok ? outcome.value.groups[0] : undefined;
       if (group?.errorCode !== ErrorCode.NONE) return again();
       const groupOffsets = new GroupOffsets(cluster, link, groupId);

@@ -32,7 +32,7 @@ export class GroupHistory {
   /** Members that left, died, or learned that they were removed. */
   readonly ended = new Set<string>();
   /** Time when each member's membership was last confirmed. */
-  readonly heardAtMs = new Map<string, number>();
+  readonly confirmedAtMs = new Map<string, number>();
   latestGeneration = -1;
   /** A time by which the latest generation had started. */
   latestAtMs = -1;
@@ -52,7 +52,7 @@ export class GroupHistory {
     return [...this.commits.values()].some((all) => all.some(({ outcome }) => outcome === "ok"));
   }
 
-  beginAnew(atMs: number): void {
+  recreate(atMs: number): void {
     this.ownersIn.clear();
     this.keptInto.clear();
     this.latestGeneration = -1;

@@ -67,7 +67,7 @@ export class GroupMember {
 
   /** True if the member is running and believes that the rebalance is over. */
   get isSettled(): boolean {
-    return this.made?.isSettled === true && !this.client.freezer.standsStill;
+    return this.made?.isSettled === true && !this.client.freezer.isFrozen;
   }
 
   private sometimes(meanMs: number, run: () => void): void {
@@ -110,7 +110,7 @@ export class GroupMember {
         },
         revoked: (partitions, done) => this.revoked(consumer, partitions, done),
         lost: (partitions, done) => {
-          this.given(partitions);
+          this.release(partitions);
           done();
         },
       },
@@ -142,7 +142,7 @@ export class GroupMember {
     this.made = undefined;
     const held = consumer.assignment();
     consumer.close(() => {
-      this.given(held);
+      this.release(held);
       this.checker?.ended();
       this.client.clock.startTimer(REST_MS * this.client.prng.float() * 2, () => {
         this.isLeaving = false;
@@ -222,17 +222,17 @@ export class GroupMember {
     partitions: readonly TopicPartition[],
     done: () => void,
   ): void {
-    const given = (): void => {
-      this.given(partitions);
+    const release = (): void => {
+      this.release(partitions);
       done();
     };
     // With auto-commit, the consumer has already committed.
     const isDone = this.still || this.draw.options.autoCommit === true;
-    if (isDone || this.client.prng.chance(0.3)) return given();
-    consumer.commit(this.positions(consumer, partitions), { persistent: false }, given);
+    if (isDone || this.client.prng.chance(0.3)) return release();
+    consumer.commit(this.positions(consumer, partitions), { persistent: false }, release);
   }
 
-  private given(partitions: readonly TopicPartition[]): void {
+  private release(partitions: readonly TopicPartition[]): void {
     this.checker?.released(partitions);
     for (const partition of partitions) this.lastOffsets.delete(keyOf(partition));
   }
@@ -267,14 +267,14 @@ export class GroupMember {
 // Sends commits with one of the member's old generations, as a zombie would. The coordinator must
 // reject them.
 
-type Remembered = { readonly identity: Identity; readonly partition: TopicPartition };
+type PastMembership = { readonly identity: Identity; readonly partition: TopicPartition };
 
 const KEPT_MAX = 20;
 
 class OldGeneration {
   private readonly client: SimClient;
   private readonly history: GroupHistory;
-  private readonly remembered: Remembered[] = [];
+  private readonly remembered: PastMembership[] = [];
   private made: GroupOffsets | undefined;
 
   constructor(client: SimClient, history: GroupHistory) {
@@ -291,7 +291,7 @@ class OldGeneration {
 
   commit(): void {
     const { client, history } = this;
-    const isOver = ({ identity }: Remembered): boolean =>
+    const isOver = ({ identity }: PastMembership): boolean =>
       identity.generationId < history.latestGeneration;
     const over = this.remembered.filter(isOver);
     if (over.length === 0) return;

@@ -7,7 +7,7 @@ import { checkCommitted } from "../../checkers/group-commits.ts";
 import type { SimClient } from "../sim-client.ts";
 import { allPartitions } from "../sim-client.ts";
 
-export class GroupWatching {
+export class OffsetWatcher {
   quiet = false;
   readonly underWay = 0;
   private readonly client: SimClient;

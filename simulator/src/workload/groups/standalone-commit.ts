@@ -12,17 +12,17 @@ import {
 const api = { request: OffsetCommitRequest, response: OffsetCommitResponse };
 const IDS_FROM_VERSION = 10;
 
-export type LoneCommit = {
+export type StandaloneCommit = {
   readonly groupId: string;
   readonly topic: string;
   readonly offset: number;
 };
 
 /** Commits for partition 0. Calls `done` with whether the commit was acknowledged. */
-export function commitAlone(
+export function commitStandalone(
   cluster: Cluster,
   link: CoordinatorLink,
-  { groupId, topic, offset }: LoneCommit,
+  { groupId, topic, offset }: StandaloneCommit,
   done: (isAcked: boolean) => void,
 ): void {
   const topicId = cluster.topic(topic)?.topicId ?? ZERO_UUID;

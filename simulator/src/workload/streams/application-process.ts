@@ -80,16 +80,16 @@ export class ApplicationProcess {
     const { killMs, freezeMs, moveMs } = this.#draw;
     this.#sometimes(killMs, () => this.#kill());
     this.#sometimes(moveMs, () => this.#stop());
-    this.#sometimes(freezeMs, () => this.#standStill());
+    this.#sometimes(freezeMs, () => this.#pause());
   }
 
-  #standStill(): void {
+  #pause(): void {
     const freezer = this.#freezer;
     freezer.freeze();
     const spanMs = SESSION_MS * 3 * this.#client.prng.float();
     this.#client.life.after(Math.max(1, spanMs), "thaw", () => {
       freezer.thaw();
-      this.#sometimes(this.#draw.freezeMs, () => this.#standStill());
+      this.#sometimes(this.#draw.freezeMs, () => this.#pause());
     });
   }
 
@@ -105,8 +105,8 @@ export class ApplicationProcess {
   #failed(client: ClusterClient, reason: unknown): void {
     if (client !== this.#client) return;
     const isOfStreams = reason instanceof StreamsError && !this.isQuiet;
-    const told = reason instanceof Error ? (reason.stack ?? reason.message) : String(reason);
-    this.#stage.verdict.hold(isOfStreams, "no application stops unexpectedly", () => told);
+    const detail = reason instanceof Error ? (reason.stack ?? reason.message) : String(reason);
+    this.#stage.verdict.hold(isOfStreams, "no application stops unexpectedly", () => detail);
     // Let the current call stack unwind first.
     client.life.after(0.001, "failed", () => {
       if (client === this.#client) this.#kill();

@@ -66,18 +66,18 @@ export class ClusterStreams {
     for (const process of this.#processes) process.isQuiet = true;
   }
 
-  mustComeToAnEnd(): void {
+  checkFinalState(): void {
     const { verdict } = this.#stage;
     if (verdict.violation !== undefined) return;
     let wanted: ReadonlyMap<string, number> = new Map();
-    let told = "";
+    let difference = "";
     const isCounted = (): boolean => {
       // Words in flight may have arrived since the last check.
       wanted = this.#words();
-      told = this.#difference(wanted);
-      return told === "";
+      difference = this.#difference(wanted);
+      return difference === "";
     };
-    this.#eventually("every word is counted", isCounted, () => told);
+    this.#eventually("every word is counted", isCounted, () => difference);
     this.#eventually(
       "the stores match the output",
       () => this.#storesDiffer(wanted) === "",
@@ -106,8 +106,8 @@ export class ClusterStreams {
     }
   }
 
-  #read(topic: string): WordReading {
-    const reading = new WordReading(this.#reader(), topic);
+  #read(topic: string): TopicReader {
+    const reading = new TopicReader(this.#reader(), topic);
     this.#stage.mustHappen(
       `${topic} can be read to its end`,
       () => reading.isWhole,
@@ -120,14 +120,14 @@ export class ClusterStreams {
   #difference(wanted: ReadonlyMap<string, number>): string {
     const { isCached, isExactlyOnce } = this.#draw;
     const last = new Map<string, number>();
-    for (const told of this.#read(COUNTS).texts.flat()) {
-      const [word = "", count] = told.split("=");
+    for (const line of this.#read(COUNTS).texts.flat()) {
+      const [word = "", count] = line.split("=");
       const before = last.get(word) ?? 0;
       const isNext = isCached ? Number(count) > before : Number(count) === before + 1;
       this.#stage.verdict.hold(
         isNext || !isExactlyOnce,
         "each word is counted once",
-        () => `${told} after ${before}`,
+        () => `${line} after ${before}`,
       );
       last.set(word, Number(count));
     }
@@ -211,7 +211,7 @@ export class ClusterStreams {
 const MAX_WAIT_MS = 50;
 const AGAIN_MS = 50;
 
-class WordReading {
+class TopicReader {
   /** Values by partition, in log order. */
   readonly texts: string[][] = [];
   readonly #client: TransactionalClient;

@@ -11,7 +11,7 @@ import {
   producerIdOf,
   recordsOf,
 } from "../../../../protocol/src/kafka/record-batch.ts";
-import type { ShownRecord } from "../../checkers/transactions.ts";
+import type { VisibleRecord } from "../../checkers/transactions.ts";
 import type { TransactionalClient } from "./client.ts";
 
 const fetchApi = { request: FetchRequest, response: FetchResponse };
@@ -19,7 +19,7 @@ const READ_COMMITTED = 1;
 const BYTES_MAX = 20_000;
 
 export type Chunk = {
-  readonly records: readonly ShownRecord[];
+  readonly records: readonly VisibleRecord[];
   readonly nextOffset: number;
   readonly lastStableOffset: number;
   readonly highWatermark: number;
@@ -27,7 +27,7 @@ export type Chunk = {
   readonly leaderEpoch: number;
 };
 
-type Place = { readonly topic: string; readonly index: number; readonly offset: number };
+type FetchPosition = { readonly topic: string; readonly index: number; readonly offset: number };
 
 export class CommittedReader {
   private readonly client: TransactionalClient;
@@ -41,7 +41,7 @@ export class CommittedReader {
   }
 
   /** Calls `done` with undefined if the fetch failed. */
-  read({ topic, index, offset }: Place, done: (chunk: Chunk | undefined) => void): void {
+  read({ topic, index, offset }: FetchPosition, done: (chunk: Chunk | undefined) => void): void {
     const { cluster, verdict } = this.client;
     const info = cluster.topic(topic);
     const { leaderId = -1, leaderEpoch = -1 } = info?.partitions.get(index) ?? {};
@@ -56,7 +56,7 @@ export class CommittedReader {
       topics: [{ topic, topicId: info.topicId, partitions: [partition] }],
       forgottenTopicsData: [],
     };
-    const heard: Parameters<
+    const onResponse: Parameters<
       typeof cluster.callBroker<typeof FetchRequest.shape, typeof FetchResponse.shape>
     >[3] = (outcome) => {
       const answer = outcome.ok ? outcome.value.responses[0]?.partitions[0] : undefined;
@@ -71,7 +71,7 @@ export class CommittedReader {
       done({ ...read, lastStableOffset, highWatermark, leaderEpoch });
     };
     const timeoutMs = this.maxWaitMs + cluster.options.requestTimeoutMs;
-    cluster.callBroker(leaderId, fetchApi, body, heard, { slot: this.slot, timeoutMs });
+    cluster.callBroker(leaderId, fetchApi, body, onResponse, { slot: this.slot, timeoutMs });
   }
 }
 
@@ -81,7 +81,7 @@ export class CommittedReader {
 type AbortedTransaction = { readonly producerId: number; readonly firstOffset: number };
 
 type CommittedRecords = {
-  readonly records: readonly ShownRecord[];
+  readonly records: readonly VisibleRecord[];
   readonly nextOffset: number;
 };
 
@@ -94,7 +94,7 @@ export function committedRecords(
 ): CommittedRecords {
   const waiting = aborted.toSorted((a, b) => a.firstOffset - b.firstOffset);
   const open = new Set<number>();
-  const records: ShownRecord[] = [];
+  const records: VisibleRecord[] = [];
   let nextOffset = fetchOffset;
   for (let at = 0; at < bytes.byteLength;) {
     const size = batchSizeAt(bytes, at);

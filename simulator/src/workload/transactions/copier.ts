@@ -17,7 +17,7 @@ import { CommittedReader } from "./committed-reader.ts";
 import type { TransactionDraw } from "./config.ts";
 import { COPIES_TOPIC, MONEY_TOPIC } from "./topics.ts";
 import type { TransactionalClient } from "./client.ts";
-import type { Told } from "./producer.ts";
+import type { RequestResult } from "./producer.ts";
 import { TransactionalProducer } from "./producer.ts";
 
 const COPIERS = "copiers";
@@ -25,12 +25,12 @@ const AGAIN_MS = 100;
 const MAX_WAIT_MS = 100;
 const RECORDS_MAX = 20;
 
-type CopyingSettings = {
+type CopierSettings = {
   readonly transactionalId: string;
   readonly partitions: readonly number[];
 };
 
-export class Copying {
+export class Copier {
   /** Stops deliberate aborts and replacements, so that copying can finish. */
   quiet = false;
   /** Set once everything is copied. Open transactions finish, and no new ones start. */
@@ -38,16 +38,16 @@ export class Copying {
   readonly client: TransactionalClient;
   readonly ledger: Ledger;
   readonly draw: TransactionDraw;
-  readonly settings: CopyingSettings;
+  readonly settings: CopierSettings;
   readonly late: LateRequests;
-  private newest: CopyingProcess | undefined;
-  private readonly working = new Set<CopyingProcess>();
+  private newest: CopierProcess | undefined;
+  private readonly working = new Set<CopierProcess>();
 
   constructor(
     client: TransactionalClient,
     ledger: Ledger,
     draw: TransactionDraw,
-    settings: CopyingSettings,
+    settings: CopierSettings,
   ) {
     this.client = client;
     this.ledger = ledger;
@@ -68,11 +68,11 @@ export class Copying {
     return this.newest?.positions ?? new Map();
   }
 
-  isNewest(process: CopyingProcess): boolean {
+  isNewest(process: CopierProcess): boolean {
     return this.newest === process;
   }
 
-  works(process: CopyingProcess, isWorking: boolean): void {
+  works(process: CopierProcess, isWorking: boolean): void {
     if (isWorking) this.working.add(process);
     else this.working.delete(process);
   }
@@ -86,25 +86,25 @@ export class Copying {
   }
 
   private replace(): void {
-    const process = new CopyingProcess(this);
+    const process = new CopierProcess(this);
     this.newest = process;
     process.begin();
   }
 }
 
-class CopyingProcess {
+class CopierProcess {
   readonly positions = new Map<number, number>();
-  private readonly whole: Copying;
+  private readonly owner: Copier;
   private readonly producer: TransactionalProducer;
   private readonly reader: CommittedReader;
   private readonly group: CoordinatorLink;
   private turn = 0;
 
-  constructor(whole: Copying) {
-    const { client, draw, settings, late } = whole;
+  constructor(owner: Copier) {
+    const { client, draw, settings, late } = owner;
     const { timeoutMs, protocol, attemptsMax } = draw;
     const { transactionalId } = settings;
-    this.whole = whole;
+    this.owner = owner;
     this.producer = new TransactionalProducer(
       client,
       { transactionalId, timeoutMs, protocol, attemptsMax },
@@ -116,8 +116,8 @@ class CopyingProcess {
 
   begin(): void {
     this.positions.clear();
-    this.whole.works(this, true);
-    this.producer.begin("anew", (isDone) => {
+    this.owner.works(this, true);
+    this.producer.begin("fresh", (isDone) => {
       if (isDone) this.next();
       else this.again();
     });
@@ -125,29 +125,29 @@ class CopyingProcess {
 
   /** Starts over, unless this process has been replaced. */
   private again(): void {
-    const { whole } = this;
-    if (whole.isNewest(this)) whole.client.after(AGAIN_MS, () => this.begin());
-    else whole.works(this, false);
+    const { owner } = this;
+    if (owner.isNewest(this)) owner.client.after(AGAIN_MS, () => this.begin());
+    else owner.works(this, false);
   }
 
   private next(): void {
-    const { whole } = this;
-    whole.works(this, false);
-    if (whole.isOver) return;
-    const { partitions } = whole.settings;
+    const { owner } = this;
+    owner.works(this, false);
+    if (owner.isOver) return;
+    const { partitions } = owner.settings;
     const index = partitions[this.turn++ % partitions.length];
     if (index === undefined) return;
     const offset = this.positions.get(index);
     if (offset === undefined) return this.learn(index);
     this.reader.read({ topic: MONEY_TOPIC, index, offset }, (chunk) => {
       const isNew = chunk !== undefined && chunk.nextOffset > offset;
-      if (isNew && !whole.isOver) this.copy(index, chunk);
-      else whole.client.after(1, () => this.next());
+      if (isNew && !owner.isOver) this.copy(index, chunk);
+      else owner.client.after(1, () => this.next());
     });
   }
 
   private learn(index: number): void {
-    const { client } = this.whole;
+    const { client } = this.owner;
     const place = { groupId: COPIERS, topic: MONEY_TOPIC, index };
     stableOffset(client.cluster, this.group, place, (offset) => {
       if (offset !== undefined) this.positions.set(index, Math.max(0, offset));
@@ -156,9 +156,9 @@ class CopyingProcess {
   }
 
   private copy(index: number, chunk: Chunk): void {
-    const { producer, whole } = this;
-    const { ledger, settings } = whole;
-    whole.works(this, true);
+    const { producer, owner } = this;
+    const { ledger, settings } = owner;
+    owner.works(this, true);
     const transaction = ledger.begin(settings.transactionalId);
     const records = chunk.records.slice(0, RECORDS_MAX);
     const isPart = records.length < chunk.records.length;
@@ -166,8 +166,8 @@ class CopyingProcess {
     const texts = records.map(({ text }) => {
       return transaction.write(COPIES_TOPIC, index, readText(text)?.amount ?? 0, text);
     });
-    const commit = (told: Told): void => {
-      if (told !== "done") return this.end(transaction, index, offset, false);
+    const commit = (result: RequestResult): void => {
+      if (result !== "done") return this.end(transaction, index, offset, false);
       const read = { groupId: COPIERS, topic: MONEY_TOPIC, index, offset };
       producer.commitOffset(read, (noted) => {
         this.end(transaction, index, offset, noted === "done");
@@ -178,14 +178,14 @@ class CopyingProcess {
   }
 
   private end(transaction: Transaction, index: number, offset: number, isWhole: boolean): void {
-    const { client, draw, quiet } = this.whole;
+    const { client, draw, quiet } = this.owner;
     const isCommit = isWhole && (quiet || client.prng.below(1_000) >= draw.abortPerMille);
-    if (isCommit) transaction.commitAskedAtMs = client.nowMs();
-    this.producer.end(isCommit, (told) => {
-      if (told === "done") transaction.settle(isCommit ? "committed" : "aborted");
-      else if (told === "refused" && isCommit) transaction.settle("aborted");
-      if (told === "done" && isCommit) this.positions.set(index, offset);
-      if (told === "done" && !this.producer.mustRenew) this.next();
+    if (isCommit) transaction.commitRequested(client.nowMs());
+    this.producer.end(isCommit, (result) => {
+      if (result === "done") transaction.settle(isCommit ? "committed" : "aborted");
+      else if (result === "refused" && isCommit) transaction.settle("aborted");
+      if (result === "done" && isCommit) this.positions.set(index, offset);
+      if (result === "done" && !this.producer.mustRenew) this.next();
       else this.again();
     });
   }
@@ -227,8 +227,8 @@ function stableOffset(
   link.call(fetchApi, body, (outcome) => {
     const answer = outcome.ok ? (outcome.value.groups[0] ?? outcome.value) : undefined;
     const partition = answer?.topics[0]?.partitions[0];
-    const isTold = answer?.errorCode === ErrorCode.NONE && partition?.errorCode === ErrorCode.NONE;
-    if (!isTold) link.forget();
-    done(isTold ? Number(partition.committedOffset) : undefined);
+    const isOk = answer?.errorCode === ErrorCode.NONE && partition?.errorCode === ErrorCode.NONE;
+    if (!isOk) link.forget();
+    done(isOk ? Number(partition.committedOffset) : undefined);
   });
 }

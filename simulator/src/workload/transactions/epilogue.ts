@@ -11,13 +11,13 @@ import type { Verdict } from "../../core/verdict.ts";
 import { findCoordinator } from "./apis.ts";
 import type { TransactionWork } from "./workload.ts";
 import type { TransactionalClient } from "./client.ts";
-import type { Watching } from "./watcher.ts";
+import type { TransactionWatcher } from "./watcher.ts";
 
 /** Time for writing a transaction's markers, on top of its timeout. */
 const ENDED_WITHIN_MS = 10_000;
 const READ_WITHIN_MS = 20_000;
 const COPIED_WITHIN_MS = 60_000;
-const TOLD_WITHIN_MS = 30_000;
+const DESCRIBED_WITHIN_MS = 30_000;
 const AT_REST_WITHIN_MS = 30_000;
 
 /** The parts of the world that these checks need. */
@@ -51,18 +51,18 @@ export function transactionEpilogue(work: TransactionWork, stage: TransactionSta
   const last = readToTheEnd(stage, work);
   if (verdict.violation !== undefined) return;
   work.check(verdict, last);
-  const before = portraitsOf(stage, work);
+  const before = snapshotsOf(stage, work);
   stage.restart();
-  const after = portraitsOf(stage, work);
-  for (const [transactionalId, portrait] of before) {
-    const [was, is] = [JSON.stringify(portrait), JSON.stringify(after.get(transactionalId))];
+  const after = snapshotsOf(stage, work);
+  for (const [transactionalId, snapshot] of before) {
+    const [was, is] = [JSON.stringify(snapshot), JSON.stringify(after.get(transactionalId))];
     verdict.hold(was === is, "a transaction's state is unchanged after a restart", () => {
       return `${was}\n  is now ${is}`;
     });
   }
 }
 
-function readToTheEnd(stage: TransactionStage, work: TransactionWork): Watching {
+function readToTheEnd(stage: TransactionStage, work: TransactionWork): TransactionWatcher {
   const reader = work.newReader(stage.newClient());
   const withinMs = work.draw.timeoutMs + ENDED_WITHIN_MS + READ_WITHIN_MS;
   const isWhole = (): boolean => reader.isWhole;
@@ -70,17 +70,17 @@ function readToTheEnd(stage: TransactionStage, work: TransactionWork): Watching 
   return reader;
 }
 
-function portraitsOf(
+function snapshotsOf(
   stage: TransactionStage,
   { transactionalIds, draw }: TransactionWork,
-): ReadonlyMap<string, Portrait> {
-  const portraits = new TransactionPortraits(stage.newClient(), transactionalIds);
-  const areTaken = (): boolean => portraits.taken === transactionalIds.length;
-  const withinMs = draw.timeoutMs + TOLD_WITHIN_MS;
+): ReadonlyMap<string, TransactionSnapshot> {
+  const snapshots = new TransactionSnapshots(stage.newClient(), transactionalIds);
+  const areTaken = (): boolean => snapshots.taken === transactionalIds.length;
+  const withinMs = draw.timeoutMs + DESCRIBED_WITHIN_MS;
   stage.mustHappen("coordinators have ended all transactions", areTaken, withinMs, () => {
-    return JSON.stringify([...portraits.latest.values()]);
+    return JSON.stringify([...snapshots.latest.values()]);
   });
-  return portraits.latest;
+  return snapshots.latest;
 }
 
 // Snapshots of each transaction's state, for comparison across a restart.
@@ -92,11 +92,11 @@ const describeApi = {
 const AGAIN_MS = 100;
 const underWay = /^(Ongoing|Prepare)/;
 
-type Portrait = Infer<typeof DescribeTransactionsResponse>["transactionStates"][number];
+type TransactionSnapshot = Infer<typeof DescribeTransactionsResponse>["transactionStates"][number];
 
 /** Describes each transactional id, retrying until it has no transaction in progress. */
-class TransactionPortraits {
-  readonly latest = new Map<string, Portrait>();
+class TransactionSnapshots {
+  readonly latest = new Map<string, TransactionSnapshot>();
   taken = 0;
   private readonly client: TransactionalClient;
 
@@ -114,10 +114,10 @@ class TransactionPortraits {
       cluster.callBroker(found.value, describeApi, body, (outcome) => {
         const state = outcome.ok ? outcome.value.transactionStates[0] : undefined;
         if (state !== undefined) this.latest.set(transactionalId, state);
-        const isTold =
+        const isDescribed =
           state?.errorCode === ErrorCode.NONE ||
           state?.errorCode === ErrorCode.TRANSACTIONAL_ID_NOT_FOUND;
-        if (isTold && !underWay.test(state.transactionState)) this.taken += 1;
+        if (isDescribed && !underWay.test(state.transactionState)) this.taken += 1;
         else again();
       });
     });

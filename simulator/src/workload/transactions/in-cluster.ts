@@ -44,13 +44,17 @@ export class ClusterTransactions {
     for (const each of this.working) each.quiet = true;
   }
 
-  mustComeToAnEnd(): void {
+  checkFinalState(): void {
     const { stage, working } = this;
     if (stage.verdict.violation !== undefined) return;
     const isOver = (): boolean => working.every(({ underWay }) => underWay === 0);
     stage.mustHappen("every transaction gets a result", isOver, TOPICS_WITHIN_MS);
     // Under-replicated records are invisible, so a reader would stop short of the real end.
-    stage.mustHappen("all replicas of transactional topics are in sync", this.inSync(), TOPICS_WITHIN_MS);
+    stage.mustHappen(
+      "all replicas of transactional topics are in sync",
+      this.inSync(),
+      TOPICS_WITHIN_MS,
+    );
     transactionEpilogue(this.work, { ...stage, newClient: () => this.newClient() });
   }
 
@@ -60,10 +64,10 @@ export class ClusterTransactions {
     let isWhole = false;
     const look = (): void =>
       void cluster.callAny(metadataApi, { topics }, (outcome) => {
-        const told = outcome.ok ? outcome.value.topics.flatMap(({ partitions }) => partitions) : [];
+        const all = outcome.ok ? outcome.value.topics.flatMap(({ partitions }) => partitions) : [];
         isWhole =
-          told.length > 0 &&
-          told.every(({ isrNodes, replicaNodes }) => isrNodes.length === replicaNodes.length);
+          all.length > 0 &&
+          all.every(({ isrNodes, replicaNodes }) => isrNodes.length === replicaNodes.length);
         if (isWhole) life.end();
         else life.after(AGAIN_MS, "look again", look);
       });

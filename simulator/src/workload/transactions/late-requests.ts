@@ -5,13 +5,13 @@ import type { Prng } from "../../../../src/base/prng.ts";
 
 export type Lateness = "none" | "again" | "late";
 
-type Held = { left: number; readonly send: () => void };
+type HeldRequest = { left: number; readonly send: () => void };
 
 const TRANSACTIONS_MAX = 3;
 
 export class LateRequests {
   sent = 0;
-  private held: Held[] = [];
+  private held: HeldRequest[] = [];
   private readonly prng: Prng;
   readonly perMille: number;
 
@@ -35,7 +35,7 @@ export class LateRequests {
 
   /** Call once during each transaction. Sends the requests that are due. */
   passTransaction(): void {
-    const due: Held[] = [];
+    const due: HeldRequest[] = [];
     for (const each of this.held) {
       each.left -= 1;
       if (each.left < 0) due.push(each);

@@ -5,7 +5,7 @@
 export type Fate = "open" | "committed" | "aborted" | "unknown";
 
 /** A written record. Its text holds the transaction id, the record's index and the amount. */
-export type Written = {
+export type WrittenRecord = {
   readonly topic: string;
   readonly index: number;
   readonly text: string;
@@ -14,10 +14,10 @@ export type Written = {
 export class Transaction {
   readonly id: number;
   readonly transactionalId: string;
-  readonly written: Written[] = [];
+  readonly written: WrittenRecord[] = [];
   /** Infinity if no commit was requested. */
   commitAskedAtMs = Infinity;
-  private told: "committed" | "aborted" | undefined;
+  private outcome: "committed" | "aborted" | undefined;
 
   constructor(id: number, transactionalId: string) {
     this.id = id;
@@ -35,8 +35,12 @@ export class Transaction {
     return text;
   }
 
+  commitRequested(atMs: number): void {
+    this.commitAskedAtMs = atMs;
+  }
+
   settle(fate: "committed" | "aborted"): void {
-    this.told = fate;
+    this.outcome = fate;
   }
 
   /**
@@ -44,7 +48,7 @@ export class Transaction {
    * commit.
    */
   get fate(): Fate {
-    if (this.told !== undefined) return this.told;
+    if (this.outcome !== undefined) return this.outcome;
     return this.commitAskedAtMs === Infinity ? "open" : "unknown";
   }
 }
@@ -63,7 +67,7 @@ export class Ledger {
   }
 }
 
-export type Text = {
+export type ParsedRecord = {
   readonly transaction: number;
   readonly amount: number;
   /** Text of the original, if this record is a copy. */
@@ -72,7 +76,7 @@ export type Text = {
 
 const form = /^(\d+)\.\d+ (-?\d+)(?: of (.*))?$/;
 
-export function readText(text: string): Text | undefined {
+export function readText(text: string): ParsedRecord | undefined {
   const match = form.exec(text);
   if (match === null) return undefined;
   return { transaction: Number(match[1]), amount: Number(match[2]), of: match[3] };

@@ -10,7 +10,7 @@ import { describeError, ErrorCode } from "../../../../protocol/src/kafka/error-c
 import type { Draft, Infer, Message, Shape } from "../../../../protocol/src/kafka/schema.ts";
 import * as apis from "./apis.ts";
 import type { LateRequests } from "./late-requests.ts";
-import { OldCoordinator } from "./zombie-coordinator.ts";
+import { ZombieCoordinator } from "./zombie-coordinator.ts";
 import type { TransactionalClient } from "./client.ts";
 
 /**
@@ -30,9 +30,9 @@ export type ProducerSettings = {
  * `code` is the last response's error code, or undefined without a response. `isOpen` is true if an
  * earlier attempt may have succeeded.
  */
-type Answer = { readonly code: number | undefined; readonly isOpen: boolean };
+type LastResponse = { readonly code: number | undefined; readonly isOpen: boolean };
 
-export type Told = "done" | "refused" | "unknown";
+export type RequestResult = "done" | "refused" | "unknown";
 
 const PRODUCE_TIMEOUT_MS = 5_000;
 
@@ -43,7 +43,7 @@ export class TransactionalProducer {
   private readonly settings: ProducerSettings;
   private readonly late: LateRequests;
   private readonly lateSlot: number;
-  private readonly oldCoordinator: OldCoordinator;
+  private readonly zombieCoordinator: ZombieCoordinator;
   /** Protocol of the current transaction. */
   private protocol: TransactionProtocol = "new";
   private identity = { producerId: -1, producerEpoch: -1 };
@@ -57,18 +57,18 @@ export class TransactionalProducer {
     this.settings = settings;
     this.late = late;
     this.lateSlot = client.cluster.openSlot();
-    this.oldCoordinator = new OldCoordinator(client, late.perMille);
+    this.zombieCoordinator = new ZombieCoordinator(client, late.perMille);
   }
 
   /**
    * Gets a new epoch, which ends any transaction left open. `fresh` starts without a producer id,
    * like a new process.
    */
-  begin(how: "anew" | "renewed", done: (isDone: boolean) => void): void {
+  begin(how: "fresh" | "renewed", done: (isDone: boolean) => void): void {
     const { transactionalId, timeoutMs: transactionTimeoutMs } = this.settings;
     const known = how === "renewed" ? this.identity : { producerId: -1, producerEpoch: -1 };
-    this.insist(
-      (hear) =>
+    this.retry(
+      (respond) =>
         this.askCoordinator(
           apis.initProducerId,
           { transactionalId, transactionTimeoutMs, ...known },
@@ -76,7 +76,7 @@ export class TransactionalProducer {
           (outcome) => {
             const code = outcome.ok ? outcome.value.errorCode : undefined;
             if (outcome.ok && code === ErrorCode.NONE) this.become(outcome.value);
-            hear(code);
+            respond(code);
           },
         ),
       ({ code }) => {
@@ -100,13 +100,18 @@ export class TransactionalProducer {
   }
 
   /** Writes the texts as one batch. At most one write per partition may be in flight. */
-  write(topic: string, index: number, texts: readonly string[], done: (told: Told) => void): void {
+  write(
+    topic: string,
+    index: number,
+    texts: readonly string[],
+    done: (result: RequestResult) => void,
+  ): void {
     const { protocol } = this;
     const { transactionalId } = this.settings;
     const key = `${topic}-${index}`;
     if (protocol === "old" && !this.added.has(key)) {
-      return this.addPartition(topic, index, (told) => {
-        if (told !== "done") return done(told);
+      return this.addPartition(topic, index, (result) => {
+        if (result !== "done") return done(result);
         this.added.add(key);
         this.write(topic, index, texts, done);
       });
@@ -122,11 +127,11 @@ export class TransactionalProducer {
     const { producerId } = this.identity;
     const records = buildBatch(drafts, { ...this.identity, baseSequence, transactional: true });
     let leaderId = -1;
-    this.insist(
-      (hear) => {
+    this.retry(
+      (respond) => {
         const info = this.client.cluster.topic(topic);
         leaderId = info?.partitions.get(index)?.leaderId ?? -1;
-        const again = (): void => this.client.cluster.refresh([topic], () => hear(undefined));
+        const again = (): void => this.client.cluster.refresh([topic], () => respond(undefined));
         if (info === undefined || leaderId < 0) return again();
         const partitionData = [{ index, records }];
         const topicData = [{ name: topic, topicId: info.topicId, partitionData }];
@@ -135,58 +140,58 @@ export class TransactionalProducer {
           const answer = outcome.ok
             ? outcome.value.responses[0]?.partitionResponses[0]?.errorCode
             : undefined;
-          if (answer !== undefined && !isRetriable(answer)) hear(answer);
-          else this.client.cluster.refresh([topic], () => hear(answer));
+          if (answer !== undefined && !isRetriable(answer)) respond(answer);
+          else this.client.cluster.refresh([topic], () => respond(answer));
         });
       },
       (answer) => {
-        const told = this.heed(answer);
-        if (told === "done") {
-          this.oldCoordinator.sometimesEnd(producerId, { leaderId, topic, index });
+        const result = this.resultOf(answer);
+        if (result === "done") {
+          this.zombieCoordinator.sometimesEnd(producerId, { leaderId, topic, index });
         }
-        done(told);
+        done(result);
       },
     );
   }
 
-  private addPartition(topic: string, index: number, done: (told: Told) => void): void {
+  private addPartition(topic: string, index: number, done: (result: RequestResult) => void): void {
     const body = {
       v3AndBelowTransactionalId: this.settings.transactionalId,
       v3AndBelowProducerId: this.identity.producerId,
       v3AndBelowProducerEpoch: this.identity.producerEpoch,
       v3AndBelowTopics: [{ name: topic, partitions: [index] }],
     };
-    this.insist(
-      (hear) =>
+    this.retry(
+      (respond) =>
         this.askCoordinator(apis.addPartitions, body, "often", (outcome) =>
-          hear(
+          respond(
             outcome.ok
               ? outcome.value.resultsByTopicV3AndBelow[0]?.resultsByPartition[0]?.partitionErrorCode
               : undefined,
           ),
         ),
-      (answer) => done(this.heed(answer)),
+      (answer) => done(this.resultOf(answer)),
     );
   }
 
   /** Commits a group's offset as part of the transaction. */
   commitOffset(
     { groupId, topic, index, offset }: apis.OffsetInGroup,
-    done: (told: Told) => void,
+    done: (result: RequestResult) => void,
   ): void {
     const { protocol } = this;
     const { transactionalId } = this.settings;
     const group = `group ${groupId}`;
     if (protocol === "old" && !this.added.has(group)) {
       const body = { transactionalId, ...this.identity, groupId };
-      return this.insist(
-        (hear) =>
+      return this.retry(
+        (respond) =>
           this.askCoordinator(apis.addOffsets, body, "often", (outcome) =>
-            hear(outcome.ok ? outcome.value.errorCode : undefined),
+            respond(outcome.ok ? outcome.value.errorCode : undefined),
           ),
         (answer) => {
-          const told = this.heed(answer);
-          if (told !== "done") return done(told);
+          const result = this.resultOf(answer);
+          if (result !== "done") return done(result);
           this.added.add(group);
           this.commitOffset({ groupId, topic, index, offset }, done);
         },
@@ -201,36 +206,36 @@ export class TransactionalProducer {
     const body = { transactionalId, groupId, ...this.identity, topics };
     const link = this.groups.get(groupId) ?? new CoordinatorLink(this.client.cluster, groupId);
     this.groups.set(groupId, link);
-    this.insist(
-      (hear) =>
+    this.retry(
+      (respond) =>
         this.send<Infer<typeof apis.commitOffsets.new.response>>(
           (answered) => link.call(apis.commitOffsets[protocol], body, answered),
           "often",
           (outcome) => {
             const code = outcome.ok ? outcome.value.topics[0]?.partitions[0]?.errorCode : undefined;
             if (code !== ErrorCode.NONE) link.forget();
-            hear(code);
+            respond(code);
           },
         ),
-      (answer) => done(this.heed(answer)),
+      (answer) => done(this.resultOf(answer)),
     );
   }
 
   /** `refused` means that no attempt of this request took effect. */
-  end(isCommit: boolean, done: (told: Told) => void): void {
+  end(isCommit: boolean, done: (result: RequestResult) => void): void {
     const { protocol } = this;
     const { transactionalId } = this.settings;
     this.late.passTransaction();
     if (protocol === "old" && this.added.size === 0) return done("done");
     const body = { transactionalId, ...this.identity, committed: isCommit };
-    this.insist(
-      (hear) =>
+    this.retry(
+      (respond) =>
         this.askCoordinator(apis.endTransaction[protocol], body, "often", (outcome) => {
           const code = outcome.ok ? outcome.value.errorCode : undefined;
           if (outcome.ok && code === ErrorCode.NONE && protocol === "new") {
             this.become(outcome.value);
           }
-          hear(code);
+          respond(code);
         }),
       (answer) => {
         this.added.clear();
@@ -238,21 +243,24 @@ export class TransactionalProducer {
         // This epoch's markers may still be in flight. They would end a new-protocol transaction,
         // which writes without contacting the coordinator first.
         if (protocol === "old" && this.protocol === "new") this.mustRenew = true;
-        done(this.heed(answer));
+        done(this.resultOf(answer));
       },
     );
   }
 
   // Requests
 
-  private heed({ code, isOpen }: Answer): Told {
+  private resultOf({ code, isOpen }: LastResponse): RequestResult {
     if (code === ErrorCode.NONE || code === ErrorCode.DUPLICATE_SEQUENCE_NUMBER) return "done";
     this.mustRenew = true;
     return code === undefined || isRetriable(code) || isOpen ? "unknown" : "refused";
   }
 
   /** Retries until the response isn't retriable or the attempts run out. */
-  private insist(ask: (hear: (code?: number) => void) => void, done: (answer: Answer) => void) {
+  private retry(
+    ask: (respond: (code?: number) => void) => void,
+    done: (answer: LastResponse) => void,
+  ) {
     const { cluster } = this.client;
     let attempts = 0;
     const attempt = (): void =>

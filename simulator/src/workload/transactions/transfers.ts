@@ -7,13 +7,13 @@ import { LateRequests } from "./late-requests.ts";
 import type { TransactionDraw } from "./config.ts";
 import { MONEY_TOPIC } from "./topics.ts";
 import type { TransactionalClient } from "./client.ts";
-import type { Told } from "./producer.ts";
+import type { RequestResult } from "./producer.ts";
 import { TransactionalProducer } from "./producer.ts";
 
 const RESTART_MS = 100;
 const AMOUNT_MAX = 100;
 
-export class Transferring {
+export class TransferClient {
   /** Stops new transactions from starting. */
   quiet = false;
   readonly late: LateRequests;
@@ -21,8 +21,8 @@ export class Transferring {
   readonly draw: TransactionDraw;
   readonly ledger: Ledger;
   readonly transactionalId: string;
-  private readonly processes: Process[] = [];
-  private readonly working = new Set<Process>();
+  private readonly processes: TransferProcess[] = [];
+  private readonly working = new Set<TransferProcess>();
 
   constructor(
     client: TransactionalClient,
@@ -54,12 +54,12 @@ export class Transferring {
 
   /** Starts a new process without stopping the previous one. */
   private replace(): void {
-    const process = new Process(this);
+    const process = new TransferProcess(this);
     this.processes.push(process);
-    process.begin("anew");
+    process.begin("fresh");
   }
 
-  isNewest(process: Process): boolean {
+  isNewest(process: TransferProcess): boolean {
     return this.processes.at(-1) === process;
   }
 
@@ -67,58 +67,58 @@ export class Transferring {
    * Called when `taker` gets a new epoch. Every process that had an epoch before the request is now
    * fenced.
    */
-  took(taker: Process, askedAtMs: number): void {
+  took(taker: TransferProcess, askedAtMs: number): void {
     for (const each of this.processes) if (each !== taker) each.outAfter(askedAtMs);
   }
 
-  works(process: Process, isWorking: boolean): void {
+  works(process: TransferProcess, isWorking: boolean): void {
     if (isWorking) this.working.add(process);
     else this.working.delete(process);
   }
 }
 
-class Process {
-  private readonly whole: Transferring;
+class TransferProcess {
+  private readonly owner: TransferClient;
   private readonly producer: TransactionalProducer;
   /** Time when the process got its epoch. */
   private sinceMs = Infinity;
   /** Time from which the process is known to be fenced. */
   private outAtMs = Infinity;
 
-  constructor(whole: Transferring) {
-    this.whole = whole;
-    const { draw, transactionalId, client, late } = whole;
+  constructor(owner: TransferClient) {
+    this.owner = owner;
+    const { draw, transactionalId, client, late } = owner;
     const { timeoutMs, protocol, attemptsMax } = draw;
     const settings = { transactionalId, timeoutMs, protocol, attemptsMax };
     this.producer = new TransactionalProducer(client, settings, late);
   }
 
-  begin(how: "anew" | "renewed"): void {
-    const { whole } = this;
-    if (whole.quiet) return;
-    const askedAtMs = whole.client.nowMs();
+  begin(how: "fresh" | "renewed"): void {
+    const { owner } = this;
+    if (owner.quiet) return;
+    const askedAtMs = owner.client.nowMs();
     this.sinceMs = Infinity;
     this.outAtMs = Infinity;
-    whole.works(this, true);
+    owner.works(this, true);
     this.producer.begin(how, (isDone) => {
-      whole.works(this, false);
+      owner.works(this, false);
       if (isDone) {
-        this.sinceMs = whole.client.nowMs();
-        whole.took(this, askedAtMs);
+        this.sinceMs = owner.client.nowMs();
+        owner.took(this, askedAtMs);
         this.pause();
-      } else if (whole.isNewest(this)) whole.client.after(RESTART_MS, () => this.begin("anew"));
+      } else if (owner.isNewest(this)) owner.client.after(RESTART_MS, () => this.begin("fresh"));
     });
   }
 
   private pause(): void {
-    const { client, draw } = this.whole;
+    const { client, draw } = this.owner;
     client.after(draw.pauseMs * 2 * client.prng.float(), () => this.transfer());
   }
 
   private transfer(): void {
-    const { whole, producer } = this;
-    const { client, draw, ledger, transactionalId } = whole;
-    if (whole.quiet) return;
+    const { owner, producer } = this;
+    const { client, draw, ledger, transactionalId } = owner;
+    if (owner.quiet) return;
     const { prng } = client;
     const transaction = ledger.begin(transactionalId);
     const places = prng
@@ -126,9 +126,9 @@ class Process {
       .slice(0, prng.between(1, draw.partitions));
     let missing = places.length;
     let areWritten = true;
-    whole.works(this, true);
-    const written = (told: Told): void => {
-      areWritten &&= told === "done";
+    owner.works(this, true);
+    const written = (result: RequestResult): void => {
+      areWritten &&= result === "done";
       missing -= 1;
       if (missing === 0) this.decide(transaction, areWritten);
     };
@@ -145,29 +145,29 @@ class Process {
   }
 
   private decide(transaction: Transaction, areWritten: boolean): void {
-    const { client, draw } = this.whole;
+    const { client, draw } = this.owner;
     const { prng } = client;
-    if (prng.below(1_000) < draw.abandonPerMille) return this.goOn(false);
+    if (prng.below(1_000) < draw.abandonPerMille) return this.next(false);
     const isCommit = areWritten && prng.below(1_000) >= draw.abortPerMille;
-    if (isCommit) transaction.commitAskedAtMs = client.nowMs();
-    this.producer.end(isCommit, (told) => {
-      if (told === "done") transaction.settle(isCommit ? "committed" : "aborted");
-      else if (told === "refused" && isCommit) transaction.settle("aborted");
-      this.checkFenced(transaction, isCommit && told === "done");
-      this.goOn(told === "done");
+    if (isCommit) transaction.commitRequested(client.nowMs());
+    this.producer.end(isCommit, (result) => {
+      if (result === "done") transaction.settle(isCommit ? "committed" : "aborted");
+      else if (result === "refused" && isCommit) transaction.settle("aborted");
+      this.checkFenced(transaction, isCommit && result === "done");
+      this.next(result === "done");
     });
   }
 
-  private goOn(isEnded: boolean): void {
-    const { whole, producer } = this;
-    whole.works(this, false);
+  private next(isEnded: boolean): void {
+    const { owner, producer } = this;
+    owner.works(this, false);
     // After an unfinished transaction, the next one needs a new epoch.
     if (isEnded && !producer.mustRenew) this.pause();
-    else if (whole.isNewest(this)) this.begin(isEnded ? "renewed" : "anew");
+    else if (owner.isNewest(this)) this.begin(isEnded ? "renewed" : "fresh");
   }
 
   private checkFenced({ commitAskedAtMs, id }: Transaction, isCommitted: boolean): void {
-    const { client, transactionalId } = this.whole;
+    const { client, transactionalId } = this.owner;
     const isZombie = isCommitted && commitAskedAtMs > this.outAtMs;
     client.verdict.hold(!isZombie, "a fenced producer commits nothing", () => {
       return `transaction ${id} of ${transactionalId}`;
@@ -176,6 +176,6 @@ class Process {
 
   outAfter(askedAtMs: number): void {
     if (this.sinceMs >= askedAtMs) return;
-    this.outAtMs = Math.min(this.outAtMs, this.whole.client.nowMs());
+    this.outAtMs = Math.min(this.outAtMs, this.owner.client.nowMs());
   }
 }

@@ -1,20 +1,20 @@
 // Follows partitions from the beginning with read_committed. It checks each record on arrival, and
 // keeps it for comparison with other readers.
 
-import type { ShownRecord } from "../../checkers/transactions.ts";
-import { checkShown } from "../../checkers/transactions.ts";
+import type { VisibleRecord } from "../../checkers/transactions.ts";
+import { checkVisible } from "../../checkers/transactions.ts";
 import type { Ledger } from "./ledger.ts";
 import { CommittedReader } from "./committed-reader.ts";
 import type { TransactionalClient } from "./client.ts";
 
 const AGAIN_MS = 100;
 
-type Reading = {
+type PartitionProgress = {
   readonly topic: string;
   readonly index: number;
   readonly from: number;
   to: number;
-  readonly records: ShownRecord[];
+  readonly records: VisibleRecord[];
   /** Values from the most recent response. */
   lastStableOffset: number;
   leaderEpoch: number;
@@ -22,9 +22,9 @@ type Reading = {
   highWatermark: number;
 };
 
-export class Watching {
+export class TransactionWatcher {
   /** Progress and records of each partition. */
-  readonly shown: readonly Reading[];
+  readonly shown: readonly PartitionProgress[];
   private readonly client: TransactionalClient;
   private readonly ledger: Ledger;
 
@@ -39,7 +39,7 @@ export class Watching {
     const nothing = { from: 0, to: 0, lastStableOffset: -1, leaderEpoch: -1, highWatermark: -1 };
     this.shown = partitions.map((each) => ({ ...each, ...nothing, records: [] }));
     for (const reading of this.shown) {
-      this.goOn(reading, new CommittedReader(client, maxWaitMs));
+      this.readNext(reading, new CommittedReader(client, maxWaitMs));
     }
   }
 
@@ -60,13 +60,13 @@ export class Watching {
     return `${topic}-${index} read to ${to}, last stable offset ${lastStableOffset}, high watermark ${highWatermark}`;
   }
 
-  private goOn(reading: Reading, reader: CommittedReader): void {
+  private readNext(reading: PartitionProgress, reader: CommittedReader): void {
     const { topic, index, to: offset } = reading;
     reader.read({ topic, index, offset }, (chunk) => {
       const { client, ledger } = this;
-      if (chunk === undefined) return client.after(AGAIN_MS, () => this.goOn(reading, reader));
+      if (chunk === undefined) return client.after(AGAIN_MS, () => this.readNext(reading, reader));
       for (const record of chunk.records) {
-        checkShown(client.verdict, ledger.transactions, reading, record);
+        checkVisible(client.verdict, ledger.transactions, reading, record);
         reading.records.push(record);
       }
       const { lastStableOffset, highWatermark, nextOffset, leaderEpoch } = chunk;
@@ -80,7 +80,7 @@ export class Watching {
       reading.leaderEpoch = leaderEpoch;
       reading.highWatermark = Math.max(reading.highWatermark, highWatermark);
       reading.to = Math.max(nextOffset, offset);
-      client.after(1, () => this.goOn(reading, reader));
+      client.after(1, () => this.readNext(reading, reader));
     });
   }
 }

@@ -13,13 +13,13 @@ import {
   checkTransactions,
 } from "../../checkers/transactions.ts";
 import type { Verdict } from "../../core/verdict.ts";
-import { Copying } from "./copier.ts";
+import { Copier } from "./copier.ts";
 import { Ledger } from "./ledger.ts";
 import type { TransactionDraw } from "./config.ts";
 import { COPIES_TOPIC, MONEY_TOPIC, transactionPartitions } from "./topics.ts";
 import type { TransactionalClient } from "./client.ts";
-import { Transferring } from "./transfers.ts";
-import { Watching } from "./watcher.ts";
+import { TransferClient } from "./transfers.ts";
+import { TransactionWatcher } from "./watcher.ts";
 
 const MAX_WAIT_MS = 300;
 
@@ -32,8 +32,8 @@ export class TransactionWork {
   readonly ledger = new Ledger();
   readonly draw: TransactionDraw;
   readonly transactionalIds: string[] = [];
-  private readonly copiers = new Map<string, Copying>();
-  private readonly readers: Watching[] = [];
+  private readonly copiers = new Map<string, Copier>();
+  private readonly readers: TransactionWatcher[] = [];
 
   constructor(draw: TransactionDraw) {
     this.draw = draw;
@@ -44,14 +44,14 @@ export class TransactionWork {
     const { draw, ledger } = this;
     const moving = Array.from({ length: draw.movers }, (_, at): TransactionJob => {
       const transactionalId = this.newId(`mover-${at}`);
-      return (client) => new Transferring(client, ledger, draw, transactionalId);
+      return (client) => new TransferClient(client, ledger, draw, transactionalId);
     });
     const copying = Array.from({ length: draw.copiers }, (_, at): TransactionJob => {
       const transactionalId = this.newId(`copier-${at}`);
       const all = Array.from({ length: draw.partitions }, (_unused, index) => index);
       const partitions = all.filter((index) => index % draw.copiers === at);
       return (client) => {
-        const copier = new Copying(client, ledger, draw, { transactionalId, partitions });
+        const copier = new Copier(client, ledger, draw, { transactionalId, partitions });
         this.copiers.set(transactionalId, copier);
         return copier;
       };
@@ -60,12 +60,17 @@ export class TransactionWork {
       this.newReader(client);
       return { quiet: false, underWay: 0 };
     };
-    const changing: TransactionJob = (client) => new ChangingVersion(client, draw.versionMs);
+    const changing: TransactionJob = (client) => new VersionChanger(client, draw.versionMs);
     return [...moving, ...copying, reading, ...(draw.versionMs > 0 ? [changing] : [])];
   }
 
-  newReader(client: TransactionalClient): Watching {
-    const reader = new Watching(client, this.ledger, transactionPartitions(this.draw), MAX_WAIT_MS);
+  newReader(client: TransactionalClient): TransactionWatcher {
+    const reader = new TransactionWatcher(
+      client,
+      this.ledger,
+      transactionPartitions(this.draw),
+      MAX_WAIT_MS,
+    );
     this.readers.push(reader);
     return reader;
   }
@@ -83,7 +88,7 @@ export class TransactionWork {
   }
 
   /** True if every record that this reader saw has been copied. */
-  isCopied({ shown }: Watching): boolean {
+  isCopied({ shown }: TransactionWatcher): boolean {
     const ends = shown.filter(({ topic }) => topic === MONEY_TOPIC);
     const copied = new Map([...this.copiers.values()].flatMap(({ positions }) => [...positions]));
     return this.copiers.size === 0 || ends.every(({ to, index }) => copied.get(index) === to);
@@ -100,7 +105,7 @@ export class TransactionWork {
   }
 
   /** The reader must have read every partition to its end. */
-  check(verdict: Verdict, { shown }: Watching): void {
+  check(verdict: Verdict, { shown }: TransactionWatcher): void {
     checkTransactions(verdict, this.ledger.transactions, shown);
     checkMoney(verdict, MONEY_TOPIC, shown);
     if (this.copiers.size > 0) {
@@ -127,7 +132,7 @@ const api = { request: UpdateFeaturesRequest, response: UpdateFeaturesResponse }
 const UPGRADE = 1;
 const SAFE_DOWNGRADE = 2;
 
-class ChangingVersion {
+class VersionChanger {
   quiet = false;
   /** The world doesn't wait for its requests. */
   readonly underWay = 0;

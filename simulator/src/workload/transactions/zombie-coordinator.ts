@@ -16,9 +16,13 @@ import type { TransactionalClient } from "./client.ts";
 const writeMarkers = { request: WriteTxnMarkersRequest, response: WriteTxnMarkersResponse };
 const describe = { request: DescribeProducersRequest, response: DescribeProducersResponse };
 
-type Place = { readonly leaderId: number; readonly topic: string; readonly index: number };
+type PartitionLeader = {
+  readonly leaderId: number;
+  readonly topic: string;
+  readonly index: number;
+};
 
-export class OldCoordinator {
+export class ZombieCoordinator {
   private readonly client: TransactionalClient;
   private readonly prng: Prng;
   private readonly perMille: number;
@@ -30,7 +34,7 @@ export class OldCoordinator {
   }
 
   /** `producerId` must have an open transaction in the partition. */
-  sometimesEnd(producerId: number, { leaderId, topic, index }: Place): void {
+  sometimesEnd(producerId: number, { leaderId, topic, index }: PartitionLeader): void {
     if (this.prng.below(1_000) >= this.perMille) return;
     const { cluster } = this.client;
     const topics = [{ name: topic, partitionIndexes: [index] }];

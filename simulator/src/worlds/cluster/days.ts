@@ -11,10 +11,10 @@ import { ErrorCode } from "../../../../protocol/src/kafka/error-codes.ts";
 import { checkEqualReplicas } from "../../checkers/equal-replicas.ts";
 import { drawCluster } from "./plan.ts";
 import { ClusterWorld } from "./world.ts";
-import { forbidChance } from "../../core/determinism-guard.ts";
+import { forbidNondeterminism } from "../../core/determinism-guard.ts";
 import type { Violation } from "../../core/verdict.ts";
 import type { ClusterClient } from "../../workload/cluster-clients.ts";
-import { commitAlone } from "../../workload/groups/standalone-commit.ts";
+import { commitStandalone } from "../../workload/groups/standalone-commit.ts";
 
 const HOUR_MS = 3_600_000;
 const WITHIN_MS = 600_000;
@@ -50,7 +50,7 @@ const topics = [
   },
 ];
 
-export type Days = {
+export type LongRunResult = {
   readonly violation: Violation | undefined;
   readonly hours: number;
   readonly events: number;
@@ -62,16 +62,16 @@ export type Days = {
   readonly compacted: number;
 };
 
-export function liveFor(hours: number, seed = 1): Days {
-  const allow = forbidChance();
+export function runForHours(hours: number, seed = 1): LongRunResult {
+  const allow = forbidNondeterminism();
   try {
-    return new LongLife(seed).live(hours);
+    return new LongRun(seed).live(hours);
   } finally {
     allow();
   }
 }
 
-class LongLife {
+class LongRun {
   readonly #world: ClusterWorld;
   readonly #client: ClusterClient;
   readonly #producer: Producer;
@@ -97,7 +97,7 @@ class LongLife {
     this.#producer = new Producer(this.#client.cluster, { lingerMs: 1, attemptsMax: 1_000 });
   }
 
-  live(hours: number): Days {
+  live(hours: number): LongRunResult {
     const { nodes, scheduler, verdict } = this.#world;
     for (const node of nodes) node.start();
     this.#until("all nodes start", () => nodes.every(({ state }) => state === "up"));
@@ -244,7 +244,7 @@ class LongLife {
     const link = new CoordinatorLink(cluster, groupId);
     let isDone = false;
     const commit = (): void =>
-      commitAlone(cluster, link, { groupId, topic: EXPIRING, offset: 1 }, (isAcked) => {
+      commitStandalone(cluster, link, { groupId, topic: EXPIRING, offset: 1 }, (isAcked) => {
         isDone = isAcked;
         if (!isAcked) life.after(1_000, "commit again", commit);
       });

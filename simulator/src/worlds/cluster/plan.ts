@@ -125,7 +125,7 @@ export type ClusterPlan = {
 };
 
 /** Overrides for the values that the seed would draw. */
-export type ClusterOdds = Partial<ClusterConfig> & {
+export type ClusterOverrides = Partial<ClusterConfig> & {
   /** Mean time between faults of each kind. Omitted kinds never happen. */
   readonly means?: Partial<Record<ClusterFaultName, number>>;
   readonly topics?: number;
@@ -211,7 +211,7 @@ export function drawStreamsCluster(seed: number): ClusterPlan {
 }
 
 /** No other clients, and the brokers accept short session timeouts. */
-export const streamsWorld: ClusterOdds = {
+export const streamsWorld: ClusterOverrides = {
   workers: 1,
   faultyMs: 6_000,
   topics: 1,
@@ -231,7 +231,7 @@ function withTransactions(plan: ClusterPlan, transactions: TransactionDraw): Clu
   return { ...plan, faults, config: { ...plan.config, transactions } };
 }
 
-export function drawCluster(seed: number, given: ClusterOdds = {}): ClusterPlan {
+export function drawCluster(seed: number, given: ClusterOverrides = {}): ClusterPlan {
   const { means: givenMeans, topics, administrators, producers, ...fixed } = given;
   const config = { ...drawConfig(seed), ...fixed };
   const prng = new Prng(seed, "cluster faults");

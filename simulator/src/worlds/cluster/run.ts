@@ -3,8 +3,8 @@
 import { drawAnyCluster, drawCluster } from "./plan.ts";
 import type { ClusterPlan } from "./plan.ts";
 import { ClusterWorld } from "./world.ts";
-import { forbidChance } from "../../core/determinism-guard.ts";
-import type { ClusterBug } from "../../bugs/cluster.ts";
+import { forbidNondeterminism } from "../../core/determinism-guard.ts";
+import type { ClusterBug } from "../../bugs/planted-bug.ts";
 import type { Violation } from "../../core/verdict.ts";
 
 export type ClusterResult = {
@@ -34,7 +34,7 @@ export function runPlan(
   bug?: ClusterBug,
   onLine?: (line: string) => void,
 ): ClusterResult {
-  const allow = forbidChance();
+  const allow = forbidNondeterminism();
   const mend = bug?.plant?.();
   const world = new ClusterWorld(plan, bug && { ...bug, provoke: { faults: {} } });
   const { scheduler, faults, verdict, clients } = world;

@@ -11,10 +11,10 @@ import { RaftWatch } from "../../checkers/raft-watch.ts";
 import { ReplicaWatch } from "../../checkers/replica-watch.ts";
 import { UncleanElections } from "../../checkers/unclean-elections.ts";
 import { SimWall } from "../../twins/clock.ts";
-import type { Agreement } from "../../checkers/convergence.ts";
-import { mustAgree, recordsAreThere } from "../../checkers/convergence.ts";
+import type { ConvergenceContext } from "../../checkers/convergence.ts";
+import { mustAgree, checkRecords } from "../../checkers/convergence.ts";
 import { ClusterFaults } from "../../faults/cluster.ts";
-import { mustBeOfUse, stayBad } from "../../checkers/liveness.ts";
+import { checkLiveness, injectLastingFaults } from "../../checkers/liveness.ts";
 import type { ClusterConfig, ClusterPlan, Replication } from "./plan.ts";
 import { settingsOf } from "./settings.ts";
 import { ClusterTransactions } from "../../workload/transactions/in-cluster.ts";
@@ -22,7 +22,7 @@ import type { ClusterStage } from "../../workload/transactions/in-cluster.ts";
 import { calmDisk, SimDisk } from "../../twins/disk.ts";
 import { calmNetwork, SimNetwork } from "../../twins/network.ts";
 import { SimPeerNetwork } from "../../twins/peers.ts";
-import type { PlantedBug } from "../../bugs/single-node.ts";
+import type { PlantedBug } from "../../bugs/planted-bug.ts";
 import { Scheduler } from "../../core/scheduler.ts";
 import { amongNodes } from "./security.ts";
 import { SimNode } from "../sim-node.ts";
@@ -36,7 +36,7 @@ import { HighWatermarkReader } from "../../workload/high-watermark-reader.ts";
 
 const WALL_START_MS = 1_800_000_000_000;
 const START_WITHIN_MS = 60_000;
-const OF_USE_WITHIN_MS = 60_000;
+const PROGRESS_WITHIN_MS = 60_000;
 const SETTLE_MS = 2_000;
 const RESTART_WITHIN_MS = 5_000;
 const CLOSED_UNTIL_RESTART = [
@@ -54,7 +54,7 @@ export class ClusterWorld {
   readonly images: EqualImages;
   readonly elections: UncleanElections;
   private replicas: ReplicaWatch | undefined;
-  private readonly guests: { quiet(): void; mustComeToAnEnd(): void }[] = [];
+  private readonly workloads: { quiet(): void; checkFinalState(): void }[] = [];
   private readonly plan: ClusterPlan;
   private readonly config: ClusterConfig;
   private readonly bug: PlantedBug | undefined;
@@ -208,8 +208,8 @@ export class ClusterWorld {
       ends.push(this.replicas.begin());
     }
     try {
-      this.tell();
-      for (const guest of this.guests) guest.mustComeToAnEnd();
+      this.runPhases();
+      for (const workload of this.workloads) workload.checkFinalState();
     } finally {
       for (const end of ends.toReversed()) end();
     }
@@ -232,7 +232,7 @@ export class ClusterWorld {
     return replicas;
   }
 
-  private tell(): void {
+  private runPhases(): void {
     for (const node of this.nodes) node.start();
     this.mustHappen("all nodes start", () => this.allUp(this.nodes), START_WITHIN_MS);
     const hasRecords = this.plan.operations.some(({ kind }) => kind === "produce");
@@ -245,23 +245,24 @@ export class ClusterWorld {
     const reader = isWitnessed ? this.newReader() : undefined;
     reader?.begin();
     const { transactions, streams } = this.config;
-    if (transactions) this.guests.push(new ClusterTransactions(this.lent, transactions));
-    if (streams) this.guests.push(new ClusterStreams(this.lent, streams));
+    if (transactions)
+      this.workloads.push(new ClusterTransactions(this.workloadStage, transactions));
+    if (streams) this.workloads.push(new ClusterStreams(this.workloadStage, streams));
     this.faults.begin(this.plan);
     this.step(() => false, this.config.faultyMs);
     this.isCalm = true;
-    this.coreIsOfUse();
+    this.checkCore();
     this.faults.heal(this.nodes);
     this.network.mendAll();
     this.step(() => false, SETTLE_MS);
     this.clients.end();
-    for (const guest of this.guests) guest.quiet();
+    for (const workload of this.workloads) workload.quiet();
     witness?.end();
     reader?.end();
     this.mustBeUpAgain();
     this.restartLacking();
     this.mustBeUpAgain();
-    const agreement: Agreement = {
+    const agreement: ConvergenceContext = {
       verdict: this.verdict,
       clients: this.clients,
       nodeCount: this.nodes.length,
@@ -277,7 +278,7 @@ export class ClusterWorld {
       this.mustHappen("a coordinator returns committed offsets", () => isChecked, START_WITHIN_MS);
     }
     if (this.verdict.violation !== undefined || this.clients.acked.length === 0) return;
-    const ends = recordsAreThere(agreement, {
+    const ends = checkRecords(agreement, {
       mustBeThere: (record, leaderId) => this.mustBeThere(record, leaderId),
     });
     const { replicas } = this;
@@ -310,7 +311,7 @@ export class ClusterWorld {
     });
   }
 
-  private get lent(): ClusterStage {
+  private get workloadStage(): ClusterStage {
     const { verdict, clients, nodes } = this;
     return {
       verdict,
@@ -359,7 +360,7 @@ export class ClusterWorld {
     life.end();
   }
 
-  private coreIsOfUse(): void {
+  private checkCore(): void {
     const { nodes, prng } = this;
     const voters = this.watch.pinned === undefined ? undefined : votersOf(this.watch.pinned);
     const voting = nodes.filter(
@@ -380,15 +381,15 @@ export class ClusterWorld {
       nodeIdOf: (node: SimNode) => nodes.indexOf(node) + 1,
       mustHappen: (what: string, condition: () => boolean) => {
         const why = (): boolean => this.allUp(core) && condition();
-        this.mustHappen(what, why, OF_USE_WITHIN_MS);
+        this.mustHappen(what, why, PROGRESS_WITHIN_MS);
       },
     };
-    this.badness = stayBad(liveness).join();
-    mustBeOfUse(liveness);
+    this.lastingFaults = injectLastingFaults(liveness).join();
+    checkLiveness(liveness);
   }
 
   /** Faults given to the nodes outside the core, for failure messages. */
-  badness = "";
+  lastingFaults = "";
 
   private allUp(nodes: readonly SimNode[]): boolean {
     for (const node of nodes) if (node.state === "down") node.restartSoon();
@@ -399,7 +400,7 @@ export class ClusterWorld {
     what: string,
     condition: () => boolean,
     withinMs: number,
-    instead = (): string => this.portrait(),
+    instead = (): string => this.describeNodes(),
   ): void {
     if (this.verdict.violation !== undefined) return;
     const happened = this.step(condition, withinMs);
@@ -413,13 +414,13 @@ export class ClusterWorld {
     return condition();
   }
 
-  private portrait(): string {
+  private describeNodes(): string {
     const nodes = this.nodes.map((node) => {
       const { name, state, freezer } = node;
-      const about = [freezer.standsStill ? "paused" : "", this.wiped.has(node) ? "wiped" : ""];
+      const about = [freezer.isFrozen ? "paused" : "", this.wiped.has(node) ? "wiped" : ""];
       return [name, state, ...about].filter((word) => word !== "").join(" ");
     });
-    return `${nodes.join(", ")}; faults outside the core: ${this.badness}`;
+    return `${nodes.join(", ")}; faults outside the core: ${this.lastingFaults}`;
   }
 }
 

@@ -15,7 +15,7 @@ import {
   drawTransactionBroker,
   drawTransactionsOrNone,
 } from "../../workload/transactions/config.ts";
-import type { ProducingOptions } from "../../workload/producer.ts";
+import type { ProducerClientOptions } from "../../workload/producer.ts";
 
 export const faultNames = [
   "kill", // written data survives, synced or not
@@ -50,15 +50,15 @@ export type WorldConfig = {
   readonly disk: SimDiskOptions;
   readonly timerLatenessMs: number;
   readonly requestTimeoutMs: number;
-  readonly producers: readonly ProducingOptions[];
+  readonly producers: readonly ProducerClientOptions[];
   readonly consumers: readonly Required<FetcherOptions>[];
   /** Additional identical consumers, which share reads at the tail of a log. */
   readonly crowd: readonly Required<FetcherOptions>[];
-  readonly retellers: number;
+  readonly resenders: number;
   /** Number of clients that pipeline hundreds of requests. */
   readonly pipeliners: number;
   readonly administrators: number;
-  readonly vandals: number;
+  readonly malformedClients: number;
   readonly groups: readonly GroupDraw[];
   readonly transactions?: TransactionDraw | undefined;
   /** Mean time between faults of each kind. 0 means never. */
@@ -105,10 +105,10 @@ export function drawConfig(seed: number, prng: Prng): WorldConfig {
     producers: Array.from({ length: prng.between(1, 3) }, () => drawProducer(prng)),
     consumers: Array.from({ length: prng.between(1, 3) }, () => drawConsumer(prng)),
     crowd: drawCrowd(new Prng(seed, "crowd")),
-    retellers: prng.below(3),
+    resenders: prng.below(3),
     pipeliners: new Prng(seed, "pipelining").below(8) === 0 ? 1 : 0,
     administrators: prng.below(2),
-    vandals: prng.below(4) === 0 ? 1 : 0,
+    malformedClients: prng.below(4) === 0 ? 1 : 0,
     groups,
     transactions,
     faults: { ...drawFaults(prng), shortage: drawShortage(new Prng(seed, "shortage")) },
@@ -189,7 +189,7 @@ function drawBroker(prng: Prng): Record<string, string> {
   };
 }
 
-function drawProducer(prng: Prng): ProducingOptions {
+function drawProducer(prng: Prng): ProducerClientOptions {
   const idempotent = prng.below(4) !== 0;
   return {
     acks: idempotent ? -1 : prng.pick([-1, 0, 1]),

@@ -1,9 +1,9 @@
 // Runs a single-node world, optionally with a planted bug, and returns the result.
 
 import { Prng } from "../../../../src/base/prng.ts";
-import { forbidChance } from "../../core/determinism-guard.ts";
+import { forbidNondeterminism } from "../../core/determinism-guard.ts";
 import { restlessGroup } from "../../workload/groups/config.ts";
-import type { PlantedBug } from "../../bugs/single-node.ts";
+import type { PlantedBug } from "../../bugs/planted-bug.ts";
 import { compactedTopic, crowdOf, drawConfig, faultNames } from "./config.ts";
 import type { TopicDraw, WorldConfig } from "./config.ts";
 import { drawTransactionBroker, drawTransactions } from "../../workload/transactions/config.ts";
@@ -93,10 +93,10 @@ export function transactionalConfigOf(
     consumers: [],
     crowd: [],
     groups: [],
-    retellers: 0,
+    resenders: 0,
     pipeliners: 0,
     administrators: 0,
-    vandals: 0,
+    malformedClients: 0,
   };
 }
 
@@ -111,7 +111,7 @@ function unsyncedTopic({ configs, promise, ...topic }: TopicDraw): TopicDraw {
 export function runSeed(seed: number, options: RunOptions = {}): RunResult {
   const config = options.config ?? configOf(seed);
   const mend = options.bug?.plant?.();
-  const allow = forbidChance();
+  const allow = forbidNondeterminism();
   const world = new World(config, options.bug);
   world.scheduler.trace.onLine = options.onLine;
   try {
@@ -132,7 +132,7 @@ export function runSeed(seed: number, options: RunOptions = {}): RunResult {
     virtualMs: scheduler.nowMs(),
     records: history.sends.length,
     answers: watch.answeredCount,
-    transactions: world.workforce?.transactions?.summary ?? "",
+    transactions: world.clientPool?.transactions?.summary ?? "",
     faults: faults?.counts ?? new Map(),
     violation: verdict.violation,
     lines: verdict.violation === undefined ? [] : scheduler.trace.last(),

@@ -22,7 +22,7 @@ import type { Send } from "../../workload/history.ts";
 import { History } from "../../workload/history.ts";
 import { SimNetwork } from "../../twins/network.ts";
 import { SimPeerNetwork } from "../../twins/peers.ts";
-import type { PlantedBug } from "../../bugs/single-node.ts";
+import type { PlantedBug } from "../../bugs/planted-bug.ts";
 import { Scheduler } from "../../core/scheduler.ts";
 import { SimNode } from "../sim-node.ts";
 import { SimMachine } from "../../twins/sockets.ts";
@@ -30,12 +30,12 @@ import type { WorldConfig } from "./config.ts";
 import { transactionEpilogue } from "../../workload/transactions/epilogue.ts";
 import { transactionTopics } from "../../workload/transactions/topics.ts";
 import { Verdict } from "../../core/verdict.ts";
-import { Consuming } from "../../workload/consumer.ts";
-import type { Producing } from "../../workload/producer.ts";
+import { ConsumerClient } from "../../workload/consumer.ts";
+import type { ProducerClient } from "../../workload/producer.ts";
 import { readWholeLogs } from "../../workload/read-all.ts";
 import type { Stage } from "../../workload/sim-client.ts";
 import { SimClient } from "../../workload/sim-client.ts";
-import { Workforce } from "../../workload/client-pool.ts";
+import { ClientPool } from "../../workload/client-pool.ts";
 
 const WALL_START_MS = 1_800_000_000_000;
 
@@ -64,7 +64,7 @@ export class World {
   readonly node: SimNode;
   readonly watch: WireWatch;
   faults: Faults | undefined;
-  workforce: Workforce | undefined;
+  clientPool: ClientPool | undefined;
   private readonly config: WorldConfig;
   private readonly network: SimNetwork;
   private readonly machines = new Map<string, SimMachine>();
@@ -114,7 +114,6 @@ export class World {
       requestTimeoutMs: config.requestTimeoutMs,
       topics: config.topics,
       deaths: () => this.node.deaths,
-      troubled: () => this.healedAtMs === Infinity,
     };
   }
 
@@ -125,24 +124,24 @@ export class World {
     this.mustHappen("the node starts", () => this.node.state === "up", START_WITHIN_MS);
     this.createTopics();
     if (verdict.violation !== undefined) return;
-    const workforce = new Workforce(this.config, () => this.newClient());
-    this.workforce = workforce;
-    this.faults = this.newFaults(workforce);
+    const clientPool = new ClientPool(this.config, () => this.newClient());
+    this.clientPool = clientPool;
+    this.faults = this.newFaults(clientPool);
     this.runChecked(() => false, this.config.faultyMs);
 
     this.healedAtMs = scheduler.nowMs();
     this.faults.heal();
     this.runChecked(() => false, AFTERSHOCK_MS);
     this.mustHappen("a healed node is up", () => this.node.state === "up", START_WITHIN_MS);
-    workforce.quiet();
+    clientPool.quiet();
     if (this.faults.diskFailed) this.restart("anyhow");
     this.calmAtMs = scheduler.nowMs();
-    const settled = (): boolean => workforce.underWay() === 0;
+    const settled = (): boolean => clientPool.underWay() === 0;
     this.mustHappen("every record is settled", settled, SETTLE_WITHIN_MS);
     this.probe();
-    if (verdict.violation === undefined) this.lookAtGroups(workforce);
-    if (verdict.violation === undefined) this.lookAtTransactions(workforce);
-    workforce.end();
+    if (verdict.violation === undefined) this.lookAtGroups(clientPool);
+    if (verdict.violation === undefined) this.lookAtTransactions(clientPool);
+    clientPool.end();
     if (verdict.violation !== undefined) return;
 
     this.runChecked(() => false, 5_000);
@@ -217,13 +216,13 @@ export class World {
     const reader = this.newClient();
     const seen = new Set<number>();
     const waiting = { minBytes: 1, maxWaitMs: PARKED_MS, sessions: true };
-    const consuming = new Consuming(reader, waiting, (_, records) => {
+    const consuming = new ConsumerClient(reader, waiting, (_, records) => {
       for (const { send } of records) seen.add(send.id);
     });
     consuming.start(() => "latest");
     this.runChecked(() => false, 2_000);
     const writer = this.newClient();
-    const probing = Workforce.probing(writer);
+    const probing = ClientPool.probing(writer);
     let known = false;
     writer.learn(() => (known = true));
     this.mustHappen("a healed node is reachable", () => known, PROBE_WITHIN_MS);
@@ -236,25 +235,25 @@ export class World {
           return `${topic}-${index}: record ${id} was ${outcome}, ${code}`;
         });
       }
-      const heard = (): boolean => sent.every(({ id }) => seen.has(id));
-      this.mustHappen("a parked fetch wakes when records arrive", heard, WOKEN_WITHIN_MS);
+      const areFetched = (): boolean => sent.every(({ id }) => seen.has(id));
+      this.mustHappen("a parked fetch wakes when records arrive", areFetched, WOKEN_WITHIN_MS);
     }
     consuming.close();
     reader.end();
     writer.end();
   }
 
-  private sendProbes(probing: Producing): Send[] {
+  private sendProbes(probing: ProducerClient): Send[] {
     if (this.verdict.violation !== undefined) return [];
     return this.config.topics.flatMap(({ name, partitions }) =>
       Array.from({ length: partitions }, (_, index) => probing.send(name, index, "small")),
     );
   }
 
-  private lookAtGroups(workforce: Workforce): void {
+  private lookAtGroups(clientPool: ClientPool): void {
     groupEpilogue({
       config: this.config,
-      workforce,
+      clientPool,
       verdict: this.verdict,
       prng: this.scheduler.stream("group epilogue"),
       nowMs: () => this.scheduler.nowMs(),
@@ -266,7 +265,7 @@ export class World {
     });
   }
 
-  private lookAtTransactions({ transactions }: Workforce): void {
+  private lookAtTransactions({ transactions }: ClientPool): void {
     if (transactions === undefined) return;
     transactionEpilogue(transactions, {
       verdict: this.verdict,
@@ -303,7 +302,7 @@ export class World {
     client.end();
   }
 
-  private newFaults(workforce: Workforce): Faults {
+  private newFaults(clientPool: ClientPool): Faults {
     const { scheduler, network, node, disk, history, config } = this;
     const victims = {
       scheduler,
@@ -314,7 +313,7 @@ export class World {
       workers: config.workers,
       hasTransactions: config.transactions !== undefined,
       clientMachines: () => [...this.machines.keys()].filter((name) => name !== NODE),
-      replaceClient: (prng: Prng) => workforce.replaceOne(prng),
+      replaceClient: (prng: Prng) => clientPool.replaceOne(prng),
     };
     return new Faults(victims, config.faults);
   }
@@ -387,7 +386,6 @@ export class World {
     this.verdict.hold(!escaped || excused, "no exception leaves an actor", () => event);
   }
 }
-
 
 const NODE = "node";
 const PORT = 9092;

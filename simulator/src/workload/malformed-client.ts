@@ -10,7 +10,7 @@ import type { SimClient } from "./sim-client.ts";
 const HTTP = "GET / HTTP/1.1\r\nhost: broker\r\n\r\n";
 const CONNECTIONS_MAX = 6;
 
-export class Vandal {
+export class MalformedClient {
   private readonly client: SimClient;
   private readonly sockets: Sockets;
   private readonly open = new Set<Connection>();
@@ -36,7 +36,7 @@ export class Vandal {
       opened: (connection) => {
         ours = connection;
         this.open.add(connection);
-        connection.write([insult(prng)]);
+        connection.write([malformedInput(prng)]);
         if (prng.below(4) === 0) connection.pause();
       },
       bytes: () => {},
@@ -48,7 +48,7 @@ export class Vandal {
   }
 }
 
-function insult(prng: Prng): Uint8Array {
+function malformedInput(prng: Prng): Uint8Array {
   switch (prng.below(6)) {
     case 0:
       return prng.bytes(prng.between(1, 200));
