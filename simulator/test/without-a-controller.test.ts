@@ -96,7 +96,7 @@ const requests = [
 function leaderOf(cluster: SimCluster): number {
   const asker = cluster.client(1);
   let leaderId = -1;
-  cluster.until("somebody leads", () => {
+  cluster.until("a controller is elected", () => {
     const [topic] = cluster.ask(asker, quorumApi, quorum).topics;
     const { errorCode, leaderId: told } = topic!.partitions[0]!;
     if (errorCode === ErrorCode.NONE) leaderId = told;
