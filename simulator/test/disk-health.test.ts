@@ -1,4 +1,4 @@
-// A disk that hangs, as its own node and the controller report it for health checks and metrics.
+// A hanging disk is reported in health checks and metrics, by its own node and by the controller.
 
 import assert from "node:assert/strict";
 import { it } from "node:test";

@@ -15,7 +15,7 @@ const NODE_TIMEOUT_MS = 1_000;
 
 // Try each node, to cover both the active controller and forwarding.
 for (const nodeId of [1, 2, 3]) {
-  it(`CreateTopics of many partitions on slow disks takes as long as its client allows (node ${nodeId})`, () => {
+  it(`CreateTopics on slow disks may take as long as the client's timeout (node ${nodeId})`, () => {
     const settings = { "request.timeout.ms": String(NODE_TIMEOUT_MS) };
     const cluster = new SimCluster({ nodes: 3, settings });
     for (const { disk } of cluster.world.nodes) disk.options = { ...disk.options, latencyMs: 20 };

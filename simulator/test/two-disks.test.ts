@@ -20,7 +20,7 @@ const odd = all.filter((index) => index % 2 === 1);
 /** The topic's even partitions are in the first directory, the odd ones in the second. */
 class World {
   readonly sim: SimulatedNode;
-  /** One connection per disk, because responses on a connection arrive in request order. */
+  /** Each disk gets its own connection, because responses on a connection arrive in request order. */
   private readonly producers: readonly Producer[];
 
   constructor(workers: number) {

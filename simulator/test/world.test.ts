@@ -34,7 +34,7 @@ describe("simulated world", () => {
   });
 
   it("holds every invariant for seeds that once broke one", () => {
-    // 89: a worker died while it waited for its image before it opened its port.
+    // Seed 89: a worker died while waiting for the metadata image, before opening its port.
     for (const seed of [89]) assert.equal(runSeed(seed).violation, undefined, `seed ${seed}`);
   });
 

@@ -1,4 +1,4 @@
-// One log over a disk that counts what is asked of it, driven step by step: what tests of the log share.
+// Shared fixture for log tests: one log, driven step by step, on a disk that records its operations.
 
 import type { FaultCode } from "../../protocol/src/base/outcome.ts";
 import type { Disk } from "../../src/runtime/ports.ts";
@@ -59,7 +59,7 @@ export class LogHarness {
     return outcome?.ok === false ? outcome.fault : "none";
   }
 
-  /** Operations asked of the disk by `work`. */
+  /** Returns the disk operations that `work` submits. */
   count(work: () => void): string[] {
     const before = this.disk.requests.length;
     work();

@@ -1,4 +1,4 @@
-// One machine of a replica set (replica-set.ts): its disk, which outlives the process, and the
+// A machine in a replica set (replica-set.ts): its disk, which outlives the process, and the
 // state that its partition has reported to the replicator.
 
 import { strict as assert } from "node:assert";

@@ -47,7 +47,7 @@ export class RaftWatch {
     this.diskOf = diskOf;
   }
 
-  /** The node's disk has all committed metadata, and a vote that is committed and not about to be taken away. */
+  /** True if the node is a voter in the committed and pending voter sets, and has all committed metadata. */
   votesAgain(nodeId: number): boolean {
     const directoryId = this.disks.get(this.diskOf(nodeId))?.directoryId ?? "";
     const sets = this.pinned?.voterHistory.since(this.committedEnd) ?? [];

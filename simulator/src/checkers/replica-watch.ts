@@ -266,7 +266,7 @@ function crcAt(disk: SimDisk, name: string, offset: number): number | undefined 
 // old disk.
 
 class RegisteredDisks {
-  /** Number of disks that a node had had when its latest registration was first seen. */
+  /** Length of each node's disk list when its latest registration was first seen. */
   readonly #seen = new Map<number, { readonly brokerEpoch: number; readonly disks: number }>();
   readonly #disksOf: (nodeId: number) => readonly SimDisk[];
 

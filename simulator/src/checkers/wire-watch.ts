@@ -22,7 +22,7 @@ type Pending = {
   readonly mayWaitMs: number;
 };
 
-/** One connection as seen from the client's end. */
+/** A connection as seen from the client's end. */
 class WatchedConnection {
   readonly who: string;
   readonly pending: Pending[] = [];

@@ -1,4 +1,4 @@
-// One incarnation of a simulated process or worker. After it ends, none of its timers, completions
+// A single incarnation of a simulated process or worker. After it ends, none of its timers, completions
 // or bytes are delivered. A restart creates a new `Life`.
 
 import type { Freezer } from "./freezer.ts";

@@ -114,7 +114,7 @@ export class DiskFaults {
     this.#victims.later(fault.forMs, () => node.restartSoon());
   }
 
-  /** Mounting the disk again hides what was written to the mount point, so that is a loss too. */
+  /** Remounting the disk hides the data written to the mount point, which is a second loss. */
   #unmount(fault: ClusterFault, node: SimNode): void {
     if (!this.#victims.mayLoseDisk(node)) return;
     const directories = [this.#oneDirectory()];

@@ -204,7 +204,7 @@ export class SimConnection implements Connection {
   }
 }
 
-// One direction of a connection. Bytes are split at random and arrive in order. Bytes that don't
+// A pipe is one direction of a connection. Bytes are split at random and arrive in order. Bytes that don't
 // fit the window wait at the sender.
 
 /** Network behavior, drawn for each world. */

@@ -1,4 +1,4 @@
-// One worker's view of its machine's disk. When the worker ends, its submitted operations continue
+// A worker's view of its machine's disk. When the worker ends, its submitted operations continue
 // but their completions are dropped.
 
 import { BufferPool } from "../../../protocol/src/base/buffer-pool.ts";

@@ -9,7 +9,7 @@ import type { Life } from "../core/life.ts";
 
 type Received = Pick<Envelope, "head" | "blobs">;
 
-/** One end of a channel between two workers, like a MessagePort. */
+/** An endpoint of a channel between two workers, like a MessagePort. */
 export class SimPort {
   private readonly life: Life;
   private readonly prng: Prng;

@@ -31,7 +31,7 @@ type OpenListener = {
   readonly events: ListenerEvents;
 } & Pick<ListenOptions, "tls" | "nodeTls">;
 
-/** One machine's TCP: the listeners and connections of all its processes. */
+/** A machine's TCP stack: the listeners and connections of all its processes. */
 export class SimMachine {
   readonly name: string;
   readonly network: SimNetwork;

@@ -46,7 +46,7 @@ const AGAIN_RECORDS = 100;
 export class FailoverStory<Node extends FailingNode = FailingNode> {
   private readonly nodes: readonly Node[];
   private readonly topic: string;
-  /** One writer per partition. */
+  /** Writers, by partition. */
   private readonly writers: readonly Writer[];
   private readonly groups: readonly GroupReader[];
   /** Longest gap between any writer's acknowledgements, for each round. */

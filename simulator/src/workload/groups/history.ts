@@ -2,7 +2,7 @@
 
 import type { Identity } from "../../../../clients/node/src/group/membership.ts";
 
-/** One partition's part of a commit. */
+/** An offset commit for a single partition. */
 export type Commit = {
   readonly offset: number;
   readonly sentAtMs: number;

@@ -1,4 +1,4 @@
-// One process of a streams application, which gets killed, paused and restarted. Its state
+// A process of a streams application, which gets killed, paused and restarted. Its state
 // directory survives, except for the commits that a power cut loses.
 
 import type { Application } from "../../../../clients/streams/src/app/application.ts";

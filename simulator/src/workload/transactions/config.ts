@@ -26,7 +26,7 @@ export type TransactionDraw = {
 };
 
 export function drawTransactions(prng: Prng): TransactionDraw {
-  // One world in four switches protocols while it runs.
+  // A quarter of all worlds switch protocols while they run.
   const changes = prng.stream("transaction.version");
   const versionMs = changes.below(4) === 0 ? changes.pick([300, 3_000]) : 0;
   const draw = drawWork(prng);
@@ -51,7 +51,7 @@ function drawWork(prng: Prng): TransactionDraw {
   };
 }
 
-/** One world in three has transactions. */
+/** Returns undefined for two in three worlds. */
 export function drawTransactionsOrNone(prng: Prng): TransactionDraw | undefined {
   return prng.below(3) === 0 ? drawTransactions(prng) : undefined;
 }

@@ -168,7 +168,7 @@ function drawCleaner(prng: Prng): Record<string, string> {
   };
 }
 
-/** One world in three has two data directories on the same disk. */
+/** Gives one in three worlds a second data directory on the same disk. */
 function drawDirectories(prng: Prng): Record<string, string> {
   return prng.below(3) === 0 ? { "log.dirs": "/data,/more/data" } : {};
 }
