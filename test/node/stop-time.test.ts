@@ -52,11 +52,11 @@ function stopped(
     return { close: (done) => done() };
   };
   const connect: Sockets["connect"] = (_to, events) => {
-    clock.soon(() => events.closed(failure("ECONNREFUSED", "unexpected call")));
+    clock.soon(() => events.closed(failure("ECONNREFUSED", "connection refused")));
   };
   const hold: NodeSockets["hold"] = (_options, done) =>
     clock.soon(() => done(success({ canShare: false, release: () => {} })));
-  const machineName = () => assert.fail("unexpected notification");
+  const machineName = () => assert.fail("the machine name is not needed");
   const sockets: NodeSockets = { listen, connect, hold, machineName };
   const resolved = resolveBrokerSettings({});
   assert.ok("settings" in resolved);
