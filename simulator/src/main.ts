@@ -38,7 +38,7 @@ function parseFlags(): Flags {
     if (options[name as keyof Flags].type === "boolean") {
       if (value !== undefined) throw usageError(`${rawName} doesn't take a value`);
     } else if (value === undefined || (inlineValue !== true && value.startsWith("-"))) {
-      throw usageError(`${rawName} needs a value that doesn't start with "-"`);
+      throw usageError(`${rawName} needs a value`);
     }
   }
   return parseArgs({ options }).values;

@@ -87,7 +87,7 @@ describe("the ownership checker", () => {
     a.alive(member("a", 1), 5);
     assert.ok(isFine(verdict), "it was asked before");
     a.alive(member("a", 1), 15);
-    assert.match(verdict.violation!.invariant, /only when it was given up/);
+    assert.match(verdict.violation!.invariant, /reassigned only after it's revoked/);
   });
 
   it("accepts an assignment after the previous owner has released the partition or left", () => {
@@ -139,7 +139,7 @@ describe("the ownership checker", () => {
     const { verdict, a, b } = stage();
     a.decided(member("a", 2), [t0], [], 0);
     b.decided(member("b", 2), [], [t0], 0);
-    assert.match(verdict.violation!.invariant, /only when it was given up/);
+    assert.match(verdict.violation!.invariant, /reassigned only after it's revoked/);
   });
 
   it("rejects an earlier generation once the group has committed offsets", () => {

@@ -280,7 +280,7 @@ export class RaftWatch {
     const count = new Set(holders.map(([, { nodeId }]) => nodeId)).size;
     this.hold(count >= majorityOf(voters), "committed entries are on a majority of disks", () => {
       const names = holders.map(([, { nodeId }]) => nodeId).join();
-      return `${end} of epoch ${epoch} is on nodes ${names}, committed by node ${state.nodeId}`;
+      return `${end} of epoch ${epoch} is on nodes [${names}], committed by node ${state.nodeId}`;
     });
   }
 }
