@@ -1,7 +1,6 @@
-// Writes the Python client's protocol module, clients/python/src/gofka/_protocol, from the declarations
-// of protocol/src/kafka: one Python module per API that a client asks, and one class per error of Kafka.
-// test/python-protocol.test.ts fails when it is stale; `node tools/python-protocol.ts` brings it up to
-// date.
+// Generates clients/python/src/gofka/_protocol from the declarations in protocol/src/kafka: one module per
+// client API, and one exception class per Kafka error. If test/python-protocol.test.ts reports stale files,
+// run `node tools/python-protocol.ts`.
 
 import { mkdirSync, readFileSync, readdirSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
@@ -9,15 +8,15 @@ import { renderErrors } from "./python-protocol/errors.ts";
 import { pythonModules } from "./python-protocol/modules.ts";
 
 const folder = join(import.meta.dirname, "../clients/python/src/gofka/_protocol");
-/** Written by hand, beside the generated files. */
+/** Handwritten files in the same folder. */
 const ours = new Set(["__init__.py", "_wire.py"]);
 
-/** By file name, the text as it should be. */
+/** Expected contents by file name. */
 export function renderedModules(): ReadonlyMap<string, string> {
   return new Map([...pythonModules(), ["broker_errors.py", renderErrors()]]);
 }
 
-/** By file name, the text as it is. */
+/** Current contents by file name. */
 export function presentModules(): ReadonlyMap<string, string> {
   const names = readdirSync(folder).filter((name) => name.endsWith(".py") && !ours.has(name));
   return new Map(names.map((name) => [name, readFileSync(join(folder, name), "utf8")]));

@@ -1,7 +1,7 @@
 #!/bin/sh
-# Starts a broker, runs every example of the Python client and all its tests against it, stops it.
+# Runs the Python client's examples and tests against a temporary broker.
 #
-#   test_python_client.sh [--against gofka|kafka] [further words for pytest]
+#   test_python_client.sh [--against gofka|kafka] [pytest arguments]
 set -eu
 
 against=gofka
@@ -16,7 +16,7 @@ export PATH
 
 venv=${GOFKA_VENV:-$here/.venv}
 if [ ! -x "$venv/bin/pytest" ]; then
-  echo "making $venv"
+  echo "creating $venv"
   "${PYTHON:-python3}" -m venv "$venv"
   "$venv/bin/pip" install --quiet "$here" -r "$here/tests/requirements.txt"
 fi

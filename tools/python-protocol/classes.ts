@@ -1,4 +1,4 @@
-// Renders one message, and the structs in it, as Python classes: attributes in slots, `write` and `read`.
+// Renders a message and its structs as Python classes with slots, `write` and `read`.
 
 import type { Message, Shape } from "../../protocol/src/kafka/schema.ts";
 import type { ModuleSource } from "./module-source.ts";
@@ -33,7 +33,7 @@ function constructor(target: Target, owner: string, fields: readonly FieldOf[]):
 type ClassHead = {
   readonly depth: number;
   readonly name: string;
-  /** With the classes around it. */
+  /** Qualified class name, including the enclosing classes. */
   readonly owner: string;
   readonly base: string;
   readonly constants: readonly string[];
@@ -64,7 +64,7 @@ function renderClass(target: Target, head: ClassHead, shape: Shape): void {
 
 type AsRequest = { readonly headersFrom: number | undefined };
 
-/** Adds the classes of a message to its module. */
+/** Adds a message's classes to its module. */
 export function renderMessage(
   source: ModuleSource,
   { name, apiKey, versions: [min, max], flexibleFrom, shape }: Message<Shape>,

@@ -1,11 +1,11 @@
-// How names of declarations are spelled in Python.
+// Converts declared names to Python names.
 
 /** `topicId` and `ListOffsets` become `topic_id` and `list_offsets`. */
 export function snakeCase(name: string): string {
   return name.replaceAll(/([a-z0-9])([A-Z])/g, "$1_$2").toLowerCase();
 }
 
-/** The class of the elements of a field: `Topic` for `topics`. */
+/** Class name for a field's elements: `Topic` for `topics`. */
 export function className(key: string, ofMany: boolean): string {
   const name = key.charAt(0).toUpperCase() + key.slice(1);
   if (!ofMany) return name;

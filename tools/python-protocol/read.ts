@@ -1,5 +1,5 @@
-// Renders `read`: fields of fixed size that follow one another come by one call of a packer. Whatever is
-// not there raises, and `Message.decode` says what that means.
+// Renders `read`. Consecutive fixed-size fields are unpacked in one call. Truncated input raises an
+// exception, which `Message.decode` converts to a ProtocolError.
 
 import type { Spec } from "../../protocol/src/kafka/schema.ts";
 import type { FieldOf, Target } from "./target.ts";
@@ -9,7 +9,7 @@ import { fixedOf, plainElementOf, pythonDefault, pythonType } from "./types.ts";
 
 const indent = (lines: readonly string[]): string[] => lines.map((line) => `    ${line}`);
 
-/** The lines of the method, its head at depth 1. */
+/** Returns the method's lines, with its `def` indented one level. */
 export function renderRead(target: Target, owner: string, fields: readonly FieldOf[]): string[] {
   const body: string[] = [];
   if (flexible(target) === "f") body.push(`f = version >= ${target.flexibleFrom}`);
@@ -60,7 +60,7 @@ function readRun(target: Target, owner: string, run: readonly FieldOf[]): string
 
 type How = { readonly owner: string; readonly key: string; readonly nullable: boolean };
 
-/** Statements after which `into` holds the value and `p` stands behind it. */
+/** Returns statements that read a value into `into` and advance `p` past it. */
 function readValue(target: Target, how: How, into: string, spec: Spec): string[] {
   const { source } = target;
   const some = how.nullable ? "nullable_" : "";

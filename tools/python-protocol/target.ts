@@ -1,12 +1,12 @@
-// What a struct is rendered for, and what follows from that for its fields: their names, the versions that
-// have them, which leave together.
+// The version range that a struct is rendered for, and helpers that depend on it: which fields exist, in
+// which versions, and which can be packed together.
 
 import type { Shape, Spec } from "../../protocol/src/kafka/schema.ts";
 import type { ModuleSource } from "./module-source.ts";
 import { snakeCase } from "./names.ts";
 import { fixedOf } from "./types.ts";
 
-/** A struct on its way to a class. */
+/** Context for rendering a struct as a class. */
 export type Target = {
   readonly source: ModuleSource;
   readonly min: number;
@@ -15,14 +15,14 @@ export type Target = {
 };
 export type FieldOf = { readonly key: string; readonly name: string; readonly spec: Spec };
 
-/** Fields that some version of the message has, by their Python names. */
+/** Fields that exist in at least one version, with their Python names. */
 export function fieldsOf(shape: Shape, { min, max }: Target): readonly FieldOf[] {
   return Object.entries(shape)
     .map(([key, { spec }]) => ({ key, name: snakeCase(key), spec }))
     .filter(({ spec }) => spec.since <= max && spec.last >= min);
 }
 
-/** The condition under which a version has the field; undefined: always. */
+/** Python condition for the versions that have the field, or undefined if all do. */
 export function presence(spec: Spec, { min, max, flexibleFrom }: Target): string | undefined {
   const since = spec.tag < 0 ? spec.since : Math.max(spec.since, flexibleFrom);
   const tests: string[] = [];
@@ -31,13 +31,13 @@ export function presence(spec: Spec, { min, max, flexibleFrom }: Target): string
   return tests.length === 0 ? undefined : tests.join(" and ");
 }
 
-/** Whether the version is flexible, as an expression. */
+/** Python expression that is true for flexible versions. */
 export function flexible({ min, max, flexibleFrom }: Target): "True" | "False" | "f" {
   if (flexibleFrom <= min) return "True";
   return flexibleFrom > max ? "False" : "f";
 }
 
-/** A struct that is always there, and so never None. */
+/** Whether the field is a struct that is always present, and so never None. */
 export function isSolid(spec: Spec): boolean {
   return (
     spec.wire === "struct" &&
@@ -47,7 +47,7 @@ export function isSolid(spec: Spec): boolean {
   );
 }
 
-/** Fields of fixed size that the same versions have, or a single other field. */
+/** Returns a run of fixed-size fields with the same versions, or a single other field. */
 export function runAt(target: Target, fields: readonly FieldOf[], at: number): readonly FieldOf[] {
   const condition = presence(fields[at]!.spec, target);
   let end = at;

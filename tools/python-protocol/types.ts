@@ -1,11 +1,11 @@
-// What a declared field is in Python: its type, its default, its letter in Python's struct module.
+// Maps a declared field to its Python type, default value and `struct` format letter.
 
 import { isField } from "../../protocol/src/kafka/schema/target.ts";
 import type { AnyField, Shape, Spec, WireType } from "../../protocol/src/kafka/schema.ts";
 import type { ModuleSource } from "./module-source.ts";
 import { className } from "./names.ts";
 
-/** Format letter and size of the types of fixed size. */
+/** Format letter and size in bytes of each fixed-size type. */
 const fixed: Readonly<Partial<Record<WireType, readonly [letter: string, size: number]>>> = {
   boolean: ["?", 1],
   int8: ["b", 1],
@@ -32,7 +32,7 @@ export function plainElementOf(spec: Spec): Spec | undefined {
   return element !== undefined && isField(element) ? element.spec : undefined;
 }
 
-/** The annotation of a field of the class `owner` (dotted). */
+/** Type annotation for a field. `owner` is the dotted name of its class. */
 export function pythonType(source: ModuleSource, owner: string, key: string, spec: Spec): string {
   const type = bareType(source, owner, key, spec);
   const nullable = spec.nullableSince !== Infinity || spec.fallback === null;
@@ -66,7 +66,7 @@ function bareType(source: ModuleSource, owner: string, key: string, spec: Spec):
   }
 }
 
-/** The default of a constructor's parameter, and what stands for a field that a version lacks. */
+/** Default for the constructor parameter, also used when a version lacks the field. */
 export function pythonDefault(source: ModuleSource, spec: Spec): string {
   const { fallback } = spec;
   if (fallback === null) return "None";

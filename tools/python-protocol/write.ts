@@ -1,4 +1,4 @@
-// Renders `write`: fields of fixed size that follow one another leave by one call of a packer.
+// Renders `write`. Consecutive fixed-size fields are packed in one call.
 
 import type { Spec } from "../../protocol/src/kafka/schema.ts";
 import type { FieldOf, Target } from "./target.ts";
@@ -7,7 +7,7 @@ import { fixedOf, plainElementOf, pythonDefault } from "./types.ts";
 
 const indent = (lines: readonly string[]): string[] => lines.map((line) => `    ${line}`);
 
-/** The lines of the method, its head at depth 1. */
+/** Returns the method's lines, with its `def` indented one level. */
 export function renderWrite(target: Target, owner: string, fields: readonly FieldOf[]): string[] {
   const body: string[] = [];
   if (flexible(target) === "f") body.push(`f = version >= ${target.flexibleFrom}`);
@@ -31,7 +31,7 @@ function guarded(target: Target, owner: string, run: readonly FieldOf[]): string
   return [`if ${condition}:`, ...indent(written), ...otherwise];
 }
 
-/** A field that the version lacks may only be set when it can be ignored. */
+/** Renders the check that rejects a non-ignorable field in a version that lacks it. */
 function refusal({ source }: Target, owner: string, { name, spec }: FieldOf): string[] {
   if (spec.ignorable) return [];
   return [

@@ -1,6 +1,6 @@
-"""The five clients of the comparison, each doing the same: produce, consume, one record at a time.
+"""The clients that compare.py benchmarks. Each one produces, consumes and measures latency.
 
-Place in the flow: compare.py runs each in a process of its own. All read every value, and all check checksums.
+All of them read every value and verify checksums.
 """
 
 from __future__ import annotations
@@ -13,7 +13,7 @@ LATENCY_RECORDS = 2_000
 
 
 class Reading:
-    """Time and records from the first that came on: what was fetched before is not counted."""
+    """Counts time and records starting after the first poll result, which excludes startup."""
 
     def __init__(self, count):
         self.left = count
@@ -32,7 +32,7 @@ class Reading:
 
 
 def choose_crc(native):
-    """Without a package, or with google-crc32c, whichever are installed."""
+    """Select google-crc32c or the pure Python checksum, regardless of what's installed."""
     from gofka._codecs import crc32c
 
     crc32c._chosen = crc32c._find_native() if native else crc32c.crc32c_python
@@ -267,12 +267,12 @@ class Confluent:
         producer = self._producer(bootstrap)
         producer.list_topics(topic, 10)
         failed = []
-        told = lambda error, message: failed.append(error) if error else None  # noqa: E731
+        report = lambda error, message: failed.append(error) if error else None  # noqa: E731
         started = time.perf_counter()
         for value in values:
             while True:
                 try:
-                    producer.produce(topic, value, on_delivery=told)
+                    producer.produce(topic, value, on_delivery=report)
                     break
                 except BufferError:
                     producer.poll(0.01)
@@ -291,7 +291,7 @@ class Confluent:
                 "group.id": f"g-{topic}",
                 "auto.offset.reset": "earliest",
                 "enable.auto.commit": False,
-                # The others check them unless told otherwise.
+                # The other clients verify checksums by default.
                 "check.crcs": True,
             }
         )

@@ -1,16 +1,18 @@
-"""gofka beside aiokafka, confluent-kafka and kafka-python on one node, and what the ratios come to.
+"""Benchmarks gofka against aiokafka, confluent-kafka and kafka-python on one node.
 
     pip install kafka-python aiokafka confluent-kafka google-crc32c
-    python bench/compare.py                       what is quoted: at most 11 minutes, on a quiet machine
-    python bench/compare.py --write               the same, and writes docs/python/speed.md
+    python bench/compare.py                       full run: at most 11 minutes, on a quiet machine
+    python bench/compare.py --write               also writes docs/python/speed.md
     python bench/compare.py --scale 0.1 --minutes 2 [--only gofka,aiokafka] [--bootstrap HOST:PORT]
 
-Each client runs in a process of its own with the same settings: acks=all, idempotence where it has it, linger
-5 ms, batches of 128 KiB, no compression, one partition, checksums checked. Produced are 1 M records of 100 B,
-500,000 of 50 to 150 B and 200,000 of 1 KiB; all consumers read the same topic, which confluent-kafka has
-written. It goes round and round until the time is used: within a round the clients follow each other at once, so
-that a ratio compares what ran side by side, and what is told is the median over the rounds. kafka-python, which
-takes as long as all others together, runs in the first round only. Memory is the process's peak.
+Each client runs in its own process with the same settings: acks=all, idempotence if supported, 5 ms
+linger, 128 KiB batches, no compression, one partition, and checksum verification. The loads are
+1,000,000 records of 100 B, 500,000 of 50 to 150 B, and 200,000 of 1 KiB. All consumers read the same
+topic, written by confluent-kafka.
+
+Rounds repeat until the time is up. Clients run back to back within a round, so ratios compare similar
+conditions, and the report shows the median over all rounds. kafka-python runs only in the first round,
+because it takes as long as all the others together. Memory is the process's peak.
 """
 
 from __future__ import annotations
@@ -34,14 +36,14 @@ sys.path[:0] = [str(ROOT / "clients/python/src"), str(HERE)]
 import report  # noqa: E402
 from clients import CLIENTS, LATENCY_RECORDS  # noqa: E402
 
-#: Sizes from and to, and how many.
+#: Minimum size, maximum size and record count.
 LOADS = {"100 B": (100, 100, 1_000_000), "50-150 B": (50, 150, 500_000), "1 KiB": (1024, 1024, 200_000)}
 ROUNDS_MAX = 5
 SLOW = "kafka-python"
 
 
 def values_of(least, most, count):
-    """The same for all clients; made one after another as they are sent."""
+    """Generate the same values for every client, lazily."""
     pool = bytes(range(256)) * 6
     if least == most:
         return (pool[:least] for _ in range(count))
@@ -51,7 +53,7 @@ def values_of(least, most, count):
 
 
 def measure(name, work, bootstrap, topic, least, most, count):
-    """In the child: one piece of work."""
+    """Run one measurement in the child process."""
     client = CLIENTS[name]()
     if work == "latency":
         latencies = sorted(client.latency(bootstrap, topic, bytes(100)))
@@ -71,13 +73,13 @@ def run_child(name, work, bootstrap, topic, load=(100, 100, 0)):
     done = subprocess.run(words, capture_output=True, text=True, timeout=300)
     if done.returncode:
         raise SystemExit(f"{name} {work}: {done.stderr.strip()}")
-    told = json.loads(done.stdout.strip().splitlines()[-1])
-    if "s" in told:
-        told["rate"] = told["records"] / told["s"]
-        told["count"] = load[2]
-    shown = {key: round(value, 2) for key, value in told.items()}
+    measured = json.loads(done.stdout.strip().splitlines()[-1])
+    if "s" in measured:
+        measured["rate"] = measured["records"] / measured["s"]
+        measured["count"] = load[2]
+    shown = {key: round(value, 2) for key, value in measured.items()}
     print(f"{name:18} {work} {topic.split('-')[1]} B: {shown}", flush=True)
-    return told
+    return measured
 
 
 def start_node(directory):
@@ -92,7 +94,7 @@ def start_node(directory):
 
 
 def cold_start(bootstrap):
-    """From a bare interpreter: the import, and the first acknowledged record; the best of ten, in ms."""
+    """Time the import and the first acknowledged record in a new interpreter. Best of ten, in milliseconds."""
     code = (
         "import time; t = time.perf_counter()\n"
         f"import sys; sys.path.insert(0, {str(ROOT / 'clients/python/src')!r})\n"
@@ -112,7 +114,7 @@ def cold_start(bootstrap):
 
 
 class Rounds:
-    """What all clients did, round by round: `rows[work, load][name]` is a list, one entry a round."""
+    """Results of all clients. `rows[work, load][name]` is a list with one entry per round."""
 
     def __init__(self, bootstrap, names, scale):
         from gofka import Admin
@@ -129,7 +131,7 @@ class Rounds:
         self.written = {}
 
     def prepare(self):
-        """Topics for all consumers, so that each reads the same batches."""
+        """Write the topics that all consumers read, so that they get the same batches."""
         writer = "confluent" if "confluent" in self.names else self.names[0]
         for label, load in self.loads.items():
             self.written[label] = topic = f"read-{load[0]}-{time.time_ns()}"
@@ -137,7 +139,7 @@ class Rounds:
 
     def run(self):
         names = [name for name in self.names if name != SLOW or self.done == 0]
-        # Nobody is always the first behind the same other.
+        # Rotate the order so that no client always runs first.
         names = names[self.done % len(names) :] + names[: self.done % len(names)]
         for label, load in self.loads.items():
             for work in ("produce", "consume"):
@@ -145,8 +147,8 @@ class Rounds:
                     topic = self.written[label]
                     if work == "produce":
                         topic = f"write-{load[0]}-{time.time_ns()}"
-                    told = run_child(name, work, self.bootstrap, topic, load)
-                    self.rows.setdefault((work, label), {}).setdefault(name, []).append(told)
+                    measured = run_child(name, work, self.bootstrap, topic, load)
+                    self.rows.setdefault((work, label), {}).setdefault(name, []).append(measured)
                     if work == "produce":
                         self.admin.delete_topics([topic])
         self.done += 1
@@ -185,7 +187,7 @@ def main():
         while rounds.done < ROUNDS_MAX:
             before = time.monotonic()
             rounds.run()
-            # The first round has kafka-python, so the next is shorter; there is no harm in that.
+            # Only the first round includes kafka-python, so expect the second to be shorter.
             now = time.monotonic()
             if now - started + (now - before) * (0.6 if rounds.done == 1 else 1.1) > args.minutes * 60:
                 break

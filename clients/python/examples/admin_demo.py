@@ -1,4 +1,4 @@
-"""Look after a cluster: topics, partitions, configs, groups and their offsets."""
+"""Manage a cluster: topics, partitions, configs, groups and their offsets."""
 
 import os
 import time
@@ -12,7 +12,7 @@ GROUP = f"example-admin-group-{time.time_ns()}"
 
 with Admin(bootstrap_servers=BOOTSTRAP) as admin:
     cluster = admin.describe_cluster()
-    print(f"cluster {cluster.cluster_id} of {len(cluster.brokers)} brokers")
+    print(f"cluster {cluster.cluster_id} has {len(cluster.brokers)} brokers")
 
     admin.create_topics([NewTopic(TOPIC, 2, 1, topic_configs={"retention.ms": "3600000"})])
     admin.wait_for_topics([TOPIC])
@@ -23,7 +23,7 @@ with Admin(bootstrap_servers=BOOTSTRAP) as admin:
     admin.alter_configs([ConfigResource("topic", TOPIC, {"retention.ms": "7200000"})])
     resource = ConfigResource("topic", TOPIC)
     configs = admin.describe_configs([resource])[resource.key]
-    print("set here:", {name: each.value for name, each in configs.items() if not each.is_default})
+    print("config overrides:", {name: each.value for name, each in configs.items() if not each.is_default})
 
     with Producer(bootstrap_servers=BOOTSTRAP) as producer:
         for number in range(30):
@@ -41,10 +41,10 @@ with Admin(bootstrap_servers=BOOTSTRAP) as admin:
     for tp in partitions:
         print(f"{tp.partition}: read up to {offsets[tp].offset} of {ends[tp].offset}")
 
-    # Have the group read the first partition again.
+    # Make the group reread the first partition.
     admin.alter_group_offsets(GROUP, {partitions[0]: 0})
-    # Forget the first five records of the second.
-    print("first offset now:", admin.delete_records({partitions[1]: 5})[partitions[1]])
+    # Delete the first five records of the second partition.
+    print("new start offset:", admin.delete_records({partitions[1]: 5})[partitions[1]])
 
     admin.delete_groups([GROUP])
     admin.delete_topics([TOPIC])

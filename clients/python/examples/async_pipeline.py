@@ -1,4 +1,4 @@
-"""asyncio: read orders, work on many at a time, write what comes of them, commit what is done."""
+"""An asyncio pipeline: read orders, process them concurrently, write the results, and commit."""
 
 import asyncio
 import json
@@ -22,7 +22,7 @@ async def place_orders():
 
 
 async def bill(order):
-    """Something that takes time, such as asking another service."""
+    """Stands in for slow work, such as calling another service."""
     await asyncio.sleep(0.001)
     return {"order": order["number"], "total": f"{order['cents'] / 100:.2f}"}
 
@@ -43,8 +43,8 @@ async def make_bills():
             bills = await asyncio.gather(*(bill(record.value) for record in records))
             for record, each in zip(records, bills):
                 await producer.send(BILLS, json.dumps(each).encode(), key=record.key)
-            # First what was made of them is safe, then they count as read: nothing is lost, and after a
-            # crash some are billed again. See transactions.py for exactly once.
+            # Deliver the bills before committing the orders. A crash then loses nothing, but may bill some
+            # orders twice. See transactions.py for exactly-once processing.
             await producer.flush()
             await consumer.commit()
             done += len(records)

@@ -1,5 +1,8 @@
-"""A worker that ends on Ctrl-C or SIGTERM: it finishes what it has in hand, commits, and leaves its group at
-once, so that others need not wait for its session to end."""
+"""A worker that shuts down cleanly on Ctrl-C or SIGTERM.
+
+It finishes its current records, commits, and leaves its group, so other members don't have to wait for
+its session to expire.
+"""
 
 import os
 import signal
@@ -10,7 +13,7 @@ from gofka import Consumer, Producer
 
 BOOTSTRAP = os.environ.get("GOFKA_BOOTSTRAP", "localhost:9092")
 TOPIC = f"example-shutdown-{time.time_ns()}"
-# For a demonstration that ends by itself; a real worker waits for the signal.
+# This demo stops by itself. A real worker would wait for the signal.
 SECONDS = float(os.environ.get("EXAMPLE_SECONDS", "3"))
 
 consumer = Consumer(
@@ -24,7 +27,7 @@ stopping = False
 
 
 def stop(number, frame):
-    """Only notes that it is time; wakeup() has the loop below look at that at once."""
+    """Set a flag, and call wakeup() so that the loop below sees it immediately."""
     global stopping
     stopping = True
     consumer.wakeup()
@@ -46,11 +49,11 @@ try:
     while not stopping:
         batch = consumer.poll(timeout_ms=60_000)
         for records in batch.values():
-            done += len(records)  # The work.
+            done += len(records)  # Process the record here.
         if batch:
             consumer.commit()
 finally:
-    # Leaves the group. Again if you like: a second close does nothing.
+    # Leaves the group. Calling close() twice is safe.
     consumer.close()
-print(f"{done} records done, and committed")
+print(f"{done} records processed and committed")
 sys.exit(0 if done == 100 else 1)

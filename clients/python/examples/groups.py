@@ -1,4 +1,4 @@
-"""Two members of a group share a topic. One leaves; the other takes over."""
+"""Two members of a group share a topic. When one leaves, the other takes over."""
 
 import os
 import threading
@@ -12,7 +12,7 @@ TOPIC = f"example-groups-{time.time_ns()}"
 GROUP = f"example-group-{time.time_ns()}"
 
 
-class Told(RebalanceListener):
+class Listener(RebalanceListener):
     def __init__(self, name):
         self.name = name
 
@@ -20,19 +20,19 @@ class Told(RebalanceListener):
         print(f"{self.name} gets {sorted(tp.partition for tp in assigned)}")
 
     def on_partitions_revoked(self, revoked):
-        # The last chance to commit what was done for them; enable_auto_commit does it by itself.
+        # This is the last chance to commit these partitions. enable_auto_commit does it for you.
         print(f"{self.name} gives up {sorted(tp.partition for tp in revoked)}")
 
 
 def member(name, read, leave):
-    # The cooperative assignor lets members keep what they own while the group changes.
+    # With the cooperative assignor, members keep their partitions during a rebalance.
     with Consumer(
         bootstrap_servers=BOOTSTRAP,
         group_id=GROUP,
         auto_offset_reset="earliest",
         partition_assignment_strategy=["cooperative-sticky"],
     ) as consumer:
-        consumer.subscribe([TOPIC], listener=Told(name))
+        consumer.subscribe([TOPIC], listener=Listener(name))
         while not leave.is_set():
             for tp, records in consumer.poll(timeout_ms=200).items():
                 read.extend((tp.partition, record.offset) for record in records)
@@ -65,6 +65,6 @@ threads[0].join()
 with Admin(bootstrap_servers=BOOTSTRAP) as admin:
     admin.delete_topics([TOPIC])
     admin.delete_groups([GROUP])
-print(f"{len(read)} records, {len(set(read))} of them different")
+print(f"{len(read)} records, {len(set(read))} distinct")
 if len(set(read)) != 200:
-    raise SystemExit("some were not read")
+    raise SystemExit("some records were not read")

@@ -1,4 +1,4 @@
-"""Headers, serializers, and a partitioner of one's own."""
+"""Headers, serializers and a custom partitioner."""
 
 import json
 import os
@@ -13,7 +13,7 @@ TOPIC = f"example-headers-{time.time_ns()}"
 
 
 def vip_first(key, partitions, available):
-    """Partition 0 is for important customers; the others share the rest, by their keys."""
+    """Reserve partition 0 for VIP customers, and spread the rest over the other partitions by key."""
     if key is not None and key.startswith(b"vip-"):
         return partitions[0]
     rest = partitions[1:]
@@ -31,7 +31,7 @@ with Admin(bootstrap_servers=BOOTSTRAP) as admin:
         value_serializer=lambda value: json.dumps(value).encode(),
     ) as producer:
         for name in ("vip-ada", "bob", "carol", "vip-dan", "eve"):
-            # Names are text, values bytes; order and repetitions are kept.
+            # Names are strings and values are bytes. Order is preserved, and names may repeat.
             headers = [("source", b"example"), ("trace", name.encode()), ("trace", b"again")]
             producer.send(TOPIC, {"name": name}, key=name, headers=headers)
 

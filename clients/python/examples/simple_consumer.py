@@ -1,4 +1,4 @@
-"""Read a topic from its start. Run simple_producer.py first."""
+"""Read a topic from the beginning. Run simple_producer.py first."""
 
 import os
 
@@ -8,8 +8,8 @@ BOOTSTRAP = os.environ.get("GOFKA_BOOTSTRAP", "localhost:9092")
 TOPIC = "example-simple"
 
 count = 0
-# Without a group_id all partitions are read and nothing is committed. consumer_timeout_ms ends the loop
-# when nothing came for so long; without it the loop never ends.
+# Without a group_id, the consumer reads all partitions and commits nothing. The loop ends once
+# consumer_timeout_ms passes without a record. By default it runs forever.
 with Consumer(
     TOPIC,
     bootstrap_servers=BOOTSTRAP,
@@ -23,4 +23,4 @@ with Consumer(
             print(f"{record.topic}-{record.partition} @{record.offset}: {record.key!r} = {record.value!r}")
 print(f"{count} records")
 if count == 0:
-    raise SystemExit("nothing there; run simple_producer.py first")
+    raise SystemExit("no records found; run simple_producer.py first")

@@ -1,5 +1,4 @@
-"""Read, write and commit in one transaction: what is read counts as read exactly when what was made of
-it can be seen (KIP-98, KIP-447)."""
+"""Read, write and commit offsets in one transaction, for exactly-once processing (KIP-98, KIP-447)."""
 
 import os
 import time
@@ -29,7 +28,7 @@ def copy_all(count):
             batch = consumer.poll(timeout_ms=1000, max_records=10)
             if not batch:
                 continue
-            # An exception inside aborts it, and is raised again.
+            # An exception in the block aborts the transaction and propagates.
             with producer.transaction():
                 offsets = {}
                 for tp, records in batch.items():
@@ -49,7 +48,7 @@ with Admin(bootstrap_servers=BOOTSTRAP) as admin:
     try:
         copy_all(25)
     except UnsupportedVersionError as error:
-        print(f"this broker has no transactions: {error}")
+        print(f"this broker does not support transactions: {error}")
     else:
         with Consumer(
             TARGET,

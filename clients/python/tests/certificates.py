@@ -1,4 +1,4 @@
-"""Certificates for tests, made by openssl; whoever has none is skipped."""
+"""Test certificates, generated with openssl. Tests that need them are skipped if it's missing."""
 
 import shutil
 import subprocess
@@ -7,11 +7,11 @@ import pytest
 
 
 class Certificates:
-    """An authority, and what it has signed, as PEM files in a directory."""
+    """A certificate authority and the certificates it signs, as PEM files in a directory."""
 
     def __init__(self, directory):
         if shutil.which("openssl") is None:
-            pytest.skip("there is no openssl here")
+            pytest.skip("openssl is not installed")
         self.directory = directory
         self._run("req", "-x509", "-newkey", "rsa:2048", "-nodes", "-keyout", self.path("ca.key"),
                   "-out", self.path("ca.pem"), "-days", "2", "-subj", "/CN=test authority")
@@ -20,7 +20,7 @@ class Certificates:
         return str(self.directory / name)
 
     def make(self, name, names="DNS:localhost,IP:127.0.0.1"):
-        """Answers the files of a certificate and of its key."""
+        """Create a signed certificate, and return the paths of the certificate and its key."""
         key, request, signed = (self.path(f"{name}.{end}") for end in ("key", "csr", "pem"))
         extensions = self.path(f"{name}.ext")
         with open(extensions, "w") as file:

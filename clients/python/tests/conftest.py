@@ -1,9 +1,9 @@
-"""What the tests share: a broker to run against, topics, and who looks that nothing is left behind.
+"""Shared fixtures: a broker, topics, and a check for leaked threads.
 
-    pytest tests/unit                          no broker
-    pytest                                     starts a Gofka node from the sources
-    pytest --against kafka                     starts a real Kafka 4.3.1 (bench/peer of the repository)
-    pytest --bootstrap 127.0.0.1:9092          uses one that is up
+    pytest tests/unit                          needs no broker
+    pytest                                     starts a Gofka node from source
+    pytest --against kafka                     starts Apache Kafka 4.3.1 (from bench/peer)
+    pytest --bootstrap 127.0.0.1:9092          uses a running broker
 """
 
 import itertools
@@ -19,14 +19,14 @@ from pathlib import Path
 import pytest
 from hypothesis import settings
 
-# The same examples each time, so that a failure is somebody's doing; --hypothesis-profile=explore looks
-# for others.
+# Use the same examples on every run so that failures are reproducible. --hypothesis-profile=explore tries
+# new ones.
 settings.register_profile("fixed", derandomize=True, deadline=None)
 settings.register_profile("explore", deadline=None)
 settings.load_profile("fixed")
 
 ROOT = Path(__file__).resolve().parents[3]
-#: What every broker of the tests is set to; names are Kafka's.
+#: Kafka settings for every test broker.
 SETTINGS = {
     "group.initial.rebalance.delay.ms": "0",
     "group.consumer.min.heartbeat.interval.ms": "100",
@@ -38,11 +38,11 @@ SETTINGS = {
 
 def pytest_addoption(parser):
     parser.addoption("--against", choices=["gofka", "kafka"], default="gofka")
-    parser.addoption("--bootstrap", default=None, help="a broker that is up already")
+    parser.addoption("--bootstrap", default=None, help="address of a running broker")
 
 
 class Broker:
-    """A process that serves Kafka clients."""
+    """A Gofka or Kafka broker process."""
 
     def __init__(self, kind, directory, settings, port=0, listeners=None):
         self.kind = kind
@@ -75,7 +75,7 @@ class Broker:
         line = self.process.stdout.readline().decode()
         if " ready at " not in line:
             raise RuntimeError(f"the broker did not start, see {self.log.name}: {line}")
-        # With TLS the line ends with the certificate's dates.
+        # With TLS, the line ends with the certificate's dates.
         self.port = self.port or int(line.rsplit(":", 1)[1])
         return self
 
@@ -99,7 +99,7 @@ def against(request):
 
 @pytest.fixture(scope="session")
 def bootstrap(request, against, tmp_path_factory):
-    """host:port of the broker that most tests share."""
+    """Address (host:port) of the broker that most tests share."""
     given = request.config.getoption("--bootstrap")
     if given is not None:
         yield given
@@ -111,7 +111,7 @@ def bootstrap(request, against, tmp_path_factory):
 
 @pytest.fixture
 def make_broker(against, tmp_path):
-    """Brokers of a test's own, to be stopped or set up otherwise: make_broker(**settings)."""
+    """make_broker(settings) starts a separate broker that the test can configure or stop."""
     made = []
 
     def make(settings=None, kind=None):
@@ -141,7 +141,7 @@ def admin(bootstrap):
 
 @pytest.fixture
 def make_topic(admin):
-    """make_topic(partitions=1, name=None, **configs) -> its name; dots in configs are written as __."""
+    """make_topic(partitions=1, name=None, **configs) returns the topic's name. Write dots in configs as __."""
     from gofka.admin import NewTopic
 
     made = []
@@ -159,34 +159,34 @@ def make_topic(admin):
         admin.delete_topics(made)
 
 
-def wait_for(condition, what="it", seconds=30):
-    """Poll a condition; the time is only there so that a failure ends."""
+def wait_for(condition, what="the condition", seconds=30):
+    """Poll until the condition holds. The timeout only keeps a failing test from hanging."""
     deadline = time.monotonic() + seconds
     while not condition():
         if time.monotonic() > deadline:
-            raise AssertionError(f"{what} did not come about within {seconds} s")
+            raise AssertionError(f"timed out after {seconds} s waiting for {what}")
         time.sleep(0.01)
 
 
 @pytest.fixture(autouse=True)
 def nothing_left_behind(request):
-    """No thread of ours, and no file descriptor of a test's own, outlives it."""
+    """Fail any test that leaks a client thread."""
     before = {each for each in threading.enumerate() if each.name.startswith("gofka")}
     yield
     deadline = time.monotonic() + 10
     while True:
         left = {each for each in threading.enumerate() if each.name.startswith("gofka")} - before
-        # The session's admin client has a thread that the first test brings up.
+        # The session's admin client starts its thread during the first test.
         left = {each for each in left if "admin" not in each.name}
         if not left or time.monotonic() > deadline:
             break
         time.sleep(0.01)
-    assert not left, f"threads are left: {left}"
+    assert not left, f"leaked threads: {left}"
 
 
 @pytest.fixture
 def silent():
-    """An address that accepts connections and never answers."""
+    """An address that accepts connections and never responds."""
     with socket.socket() as listener:
         listener.bind(("127.0.0.1", 0))
         listener.listen()
@@ -195,7 +195,7 @@ def silent():
 
 @pytest.fixture
 def fill(bootstrap):
-    """fill(topic, count, partition=None, **options): writes value-0, value-1... with keys key-0..."""
+    """fill(topic, count, partition=None, **options) writes value-0, value-1... with keys key-0, key-1..."""
     from gofka import Producer
 
     def write(topic, count, partition=None, first=0, **options):

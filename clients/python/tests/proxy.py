@@ -1,6 +1,6 @@
-"""A proxy that does to a connection what networks do: cuts, delays and splits.
+"""A TCP proxy that cuts, delays and fragments connections.
 
-Listens on a port of its own; `target` is set when the broker behind it is up (which advertises the proxy).
+Set `target` once the broker is up. The broker must advertise the proxy's address.
 """
 
 import random
@@ -14,12 +14,12 @@ CHUNK = 1 << 16
 
 
 class FaultProxy:
-    """All in one thread. `cuts` counts the connections that were ended on purpose.
+    """Runs on one thread. `cuts` counts the connections that it has cut.
 
-    :param lives: what a connection lives, in bytes of both directions: a function of the random
-        source, or None for ever. The cut comes in the middle of whatever passes then.
-    :param delay_s: how long each piece of data is held back at most.
-    :param split: the longest piece that is passed on at once, or 0.
+    :param lives: a function of the random source that returns a connection's lifetime in bytes, counting
+        both directions. None never cuts. The cut can fall in the middle of a message.
+    :param delay_s: maximum delay for each piece of data.
+    :param split: maximum size of a forwarded piece, or 0 for no limit.
     """
 
     def __init__(self, seed=1, lives=None, delay_s=0.0, split=0):
@@ -47,7 +47,7 @@ class FaultProxy:
         return f"127.0.0.1:{self.port}"
 
     def cut_all(self):
-        """End every connection there is, soon."""
+        """Cut all open connections on the next loop iteration."""
         self._cut_all = True
 
     def close(self):
@@ -88,7 +88,7 @@ class _Pair:
     def __init__(self, proxy, client, server):
         self.proxy = proxy
         self.ends = (client, server)
-        self.held = {client: [], server: []}  # What is to be written to it, and when.
+        self.held = {client: [], server: []}  # Pending writes for each socket, with their due times.
         self.left = None if proxy.lives is None else proxy.lives(proxy.random)
         self.is_over = False
         for end, other in ((client, server), (server, client)):
@@ -119,7 +119,7 @@ class _Pair:
         self.pass_on(time.monotonic())
 
     def pass_on(self, now):
-        """Write what is due; answers when there is more."""
+        """Write the data that is due, and return the next due time."""
         due = None
         for end, held in self.held.items():
             while held and held[0][0] <= now and not self.is_over:

@@ -1,8 +1,8 @@
-"""The short run that belongs to `npm test`: nothing but an interpreter is needed.
+"""A smoke test for `npm test` that needs only a Python interpreter.
 
     python3 smoke.py HOST:PORT
 
-Produces and consumes through every kind of client, blocking and asyncio, and says what went wrong.
+Produces and consumes with the blocking and asyncio clients, and reports any failure.
 """
 
 import asyncio
@@ -51,7 +51,7 @@ def take(consumer, count):
     read = []
     deadline = time.monotonic() + 60
     while len(read) < count:
-        assert time.monotonic() < deadline, f"{len(read)} of {count} records came"
+        assert time.monotonic() < deadline, f"received only {len(read)} of {count} records"
         for records in consumer.poll(timeout_ms=500).values():
             read.extend(records)
     return read
@@ -89,7 +89,7 @@ def no_broker(_bootstrap, _topic):
             producer.send("nowhere", b"x")
         except GofkaError:
             return
-    raise AssertionError("a broker that is not there took a record")
+    raise AssertionError("a send succeeded without a broker")
 
 
 def main(bootstrap):
@@ -100,7 +100,7 @@ def main(bootstrap):
     asyncio.run(asyncio_twins(bootstrap, f"{topic}-asyncio"))
     no_broker(bootstrap, topic)
     left = [thread.name for thread in threading.enumerate() if thread.name.startswith("gofka")]
-    assert not left, f"threads are left: {left}"
+    assert not left, f"leaked threads: {left}"
     version = ".".join(map(str, sys.version_info[:3]))
     print(f"Python {version}, {time.perf_counter() - started:.1f} s")
 

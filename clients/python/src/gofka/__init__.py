@@ -2,9 +2,8 @@
 
     from gofka import Producer, Consumer, Admin
 
-`help(gofka.Producer)` lists its options and methods. The same classes for asyncio are in `gofka.aio`, the
-errors in `gofka.errors`. Names are loaded when they are first asked for, so that importing the package costs
-next to nothing.
+Run `help(gofka.Producer)` to see its options and methods. The asyncio classes are in `gofka.aio` and the
+exceptions in `gofka.errors`. Names are loaded on first use, so importing the package is fast.
 """
 
 from __future__ import annotations

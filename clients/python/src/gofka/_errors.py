@@ -1,4 +1,4 @@
-"""The root of all errors, and those that the client itself finds. See ``gofka.errors``."""
+"""The base exception and the errors that the client detects itself. Import them from ``gofka.errors``."""
 
 from __future__ import annotations
 
@@ -11,10 +11,10 @@ def _with_advice(text: str, advice: str) -> str:
 
 
 class GofkaError(Exception):
-    """Root of everything this package raises.
+    """Base class for this package's exceptions.
 
-    `retriable`: the same call may succeed later. `fatal`: the client that raised it is of no use any
-    more and must be closed. `advice`: what to do about it.
+    `retriable` means the same call may succeed later. `fatal` means the client can no longer be used and
+    must be closed. `advice` suggests a fix.
     """
 
     retriable: ClassVar[bool] = False
@@ -30,9 +30,9 @@ class GofkaError(Exception):
 
 
 class BrokerError(GofkaError):
-    """An error that a broker answered; one class below this for each of Kafka's errors."""
+    """An error returned by a broker. There is one subclass for each Kafka error code."""
 
-    #: Kafka's number and name of it.
+    #: Kafka's error code, name and description.
     code: ClassVar[int] = -1
     name: ClassVar[str] = ""
     meaning: ClassVar[str] = ""
@@ -45,136 +45,136 @@ class BrokerError(GofkaError):
 
 
 class ConfigurationError(GofkaError, ValueError):
-    """An option is unknown, contradicts another one, or has no legal value."""
+    """An option is unknown, invalid, or conflicts with another option."""
 
-    advice = "See the table of options in the documentation"
+    advice = "See the options table in the documentation"
 
 
 class ClientClosedError(GofkaError):
-    """The client has been closed, or is being closed."""
+    """The client is closed or closing."""
 
-    advice = "Make a new client; a closed one cannot be used again"
+    advice = "Create a new client; a closed one can't be reused"
 
 
 class ForkedError(GofkaError):
-    """The process was forked after the client had been made; its thread exists in the parent only."""
+    """The client was created before a fork, so its thread exists only in the parent process."""
 
-    advice = "Make the client after the fork"
+    advice = "Create the client after the fork"
 
 
 class WrongLoopError(GofkaError):
-    """A client of gofka.aio was used from an event loop other than its own."""
+    """A gofka.aio client was used from a different event loop than its own."""
 
-    advice = "Make one client for each event loop"
+    advice = "Create one client for each event loop"
 
 
 class WrongThreadError(GofkaError):
-    """A call that would wait for the client's own thread was made on that thread."""
+    """A blocking call was made on the client's own thread, where it would deadlock."""
 
-    advice = "Do not block in callbacks; hand the work to a thread of your own"
+    advice = "Don't block in callbacks; move the work to another thread"
 
 
 class IllegalStateError(GofkaError):
-    """The call does not fit what the client is doing."""
+    """The call isn't valid in the client's current state."""
 
 
 class ClientTimeoutError(GofkaError, TimeoutError):
-    """Nothing came within the time that the call or an option allows."""
+    """The operation timed out."""
 
     retriable = True
 
 
 class BrokerConnectionError(GofkaError, ConnectionError):
-    """A broker cannot be reached, or the connection ended before the answer came."""
+    """A broker is unreachable, or the connection closed before the response arrived."""
 
     retriable = True
-    advice = "The client connects again by itself; if it lasts, check host, port and network"
+    advice = "The client reconnects automatically; if this persists, check the host, port and network"
 
     def __init__(self, message: str = "", was_sent: bool = False) -> None:
         super().__init__(message)
-        #: The request had left: it may have been carried out.
+        #: True if the request was sent, so the broker may have processed it.
         self.was_sent = was_sent
 
 
 class NoBrokersError(BrokerConnectionError):
     """None of the bootstrap servers could be reached."""
 
-    advice = "Check bootstrap_servers, and that a node is listening there"
+    advice = "Check bootstrap_servers, and that a broker is listening there"
 
 
 class NotKafkaError(BrokerConnectionError):
-    """What listens there does not speak Kafka's protocol, or only behind TLS."""
+    """The server doesn't speak the Kafka protocol, or it expects TLS."""
 
     retriable = False
-    advice = "Check the port, and security_protocol: PLAINTEXT and SSL are different listeners"
+    advice = "Check the port and security_protocol; PLAINTEXT and SSL use different listeners"
 
 
 class TlsError(BrokerConnectionError):
     """The TLS handshake failed."""
 
     retriable = False
-    advice = "Check security_protocol, ssl_cafile, and that the certificate names the host"
+    advice = "Check security_protocol, ssl_cafile, and that the certificate matches the host name"
 
 
 class AuthenticationError(GofkaError):
-    """SASL failed before a broker could say why, or the mechanism is not to be had."""
+    """SASL authentication failed without an error code from the broker, or the mechanism is unavailable."""
 
     fatal = True
     advice = "Check sasl_mechanism, sasl_plain_username and sasl_plain_password"
 
 
 class ProtocolError(GofkaError):
-    """Bytes came that cannot be read as what they should be."""
+    """The client received data that it can't decode."""
 
-    advice = "If the other side is a Kafka broker, please report this"
+    advice = "If the server is a Kafka broker, please report this"
 
 
 class CorruptBatchError(ProtocolError):
-    """A record batch does not hold together: its checksum, a length, a count."""
+    """A record batch has an invalid checksum, length or count."""
 
-    advice = "The data was damaged on disk or on the way; read it again or skip the batch"
+    advice = "The data was corrupted on disk or in transit; retry, or seek past the batch"
 
 
 class SerializationError(GofkaError):
-    """A serializer or deserializer raised, or gave something else than bytes."""
+    """A serializer or deserializer failed, or a key, value or header can't be converted to bytes."""
 
-    advice = "The original exception is the __cause__"
+    advice = "See __cause__ for the original exception"
 
 
 class BufferFullError(ClientTimeoutError):
-    """buffer_memory was full for max_block_ms: records come faster than brokers take them."""
+    """The buffer stayed full for max_block_ms because records are sent faster than brokers accept them."""
 
-    advice = "Send slower, raise buffer_memory, or check why the brokers are slow"
+    advice = "Send more slowly, raise buffer_memory, or check why the brokers are slow"
 
 
 class DeliveryTimeoutError(ClientTimeoutError):
-    """A record was not acknowledged within delivery_timeout_ms. It may have been written."""
+    """A record wasn't acknowledged within delivery_timeout_ms. The broker may still have written it."""
 
-    advice = "The error that stood in the way is the __cause__"
+    advice = "See __cause__ for the last error"
 
 
 class RecordTooLargeError(GofkaError):
-    """The record does not fit into max_request_size or buffer_memory."""
+    """The record is larger than max_request_size or buffer_memory."""
 
     advice = "Raise max_request_size (and max.message.bytes of the topic), or send smaller records"
 
 
 class MissingCodecError(GofkaError):
-    """The codec of a batch needs a package that is not installed."""
+    """A compression codec needs a package that isn't installed."""
 
     advice = ""
 
 
 class TransactionAbortedError(GofkaError):
-    """The record was given up because its transaction was aborted."""
+    """The record was dropped because its transaction was aborted."""
 
     advice = "Send it again in the next transaction"
 
 
 class CommitFailedError(GofkaError):
-    """The group has rebalanced without this member: its offsets were not committed."""
+    """The offsets weren't committed because the group rebalanced without this member."""
 
-    advice = "Poll, which joins again; if it happens often, make max_poll_interval_ms longer or process fewer records per poll"
+    advice = "Poll to rejoin the group; if this happens often, raise max_poll_interval_ms or lower max_poll_records"
 
 
 class NoOffsetError(GofkaError):
@@ -184,11 +184,11 @@ class NoOffsetError(GofkaError):
 
 
 class LogTruncationError(GofkaError):
-    """Records that were read are not in the log any more, and auto_offset_reset is "none" (KIP-320)."""
+    """The log was truncated below the consumer's position, and auto_offset_reset is "none" (KIP-320)."""
 
-    advice = "Seek to where the log ends, or further back; what was read behind that was lost by the broker"
+    advice = "Seek to the new end of the log or earlier; the broker lost the records after it"
 
 
 def describe(error: Optional[BaseException]) -> str:
-    """One line about an error, for log lines and messages."""
+    """Format an error as one line for logs and messages."""
     return "unknown" if error is None else f"{type(error).__name__}: {error}"

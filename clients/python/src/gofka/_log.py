@@ -1,7 +1,6 @@
-"""Loggers that load `logging` with their first message: most programs that are short never need one.
+"""Loggers that import `logging` on first use, which speeds up short programs that never log.
 
-Place in the flow: every module that has something to say takes one of these, by the name that an application
-configures (``logging.getLogger("gofka")`` and below).
+Applications configure them as usual, through ``logging.getLogger("gofka")`` and its children.
 """
 
 from __future__ import annotations

@@ -4,9 +4,9 @@
     for record in consumer:
         print(record.offset, record.value)
 
-Place in the flow: a shell over _core/consumer.py. A thread of its own fetches ahead, beats for the group and
-commits; records are decoded, and listeners called, by the thread that polls. Most methods of the asyncio
-consumer are made from those here by tools/asyncio_methods.py.
+This module wraps _core/consumer.py. A background thread prefetches, sends heartbeats and commits. The
+polling thread decodes records and calls listeners. tools/asyncio_methods.py generates most of the
+asyncio consumer from the methods here.
 """
 
 from __future__ import annotations
@@ -42,18 +42,19 @@ __all__ = ["Consumer", "RebalanceListener"]
 
 log = get_logger("gofka.consumer")
 T = TypeVar("T")
-#: Beyond what a call may take in the core, so that the core's own error comes first.
+#: Added to a call's timeout so that the core's more specific error is raised first.
 _GRACE_S = 5.0
 
 
 class Consumer(ConsumerFace):
-    """Reads records, alone or in a group. To be used by one thread at a time, but for :meth:`wakeup`.
+    """Reads records from Kafka, alone or as a member of a consumer group.
 
-    A program that ends without :meth:`close` leaves its group all the same, but commits nothing.
+    Not thread-safe, except for :meth:`wakeup`. If the program exits without calling :meth:`close`, the
+    consumer leaves its group but doesn't commit.
 
-    :param topics: what to subscribe to; more by :meth:`subscribe`, or :meth:`assign` for partitions by hand.
-    :param options: see ``ConsumerOptions``: bootstrap_servers, group_id, auto_offset_reset and so on.
-    :raises ConfigurationError: an option is unknown or has no legal value.
+    :param topics: topics to subscribe to. You can also call :meth:`subscribe` or :meth:`assign` later.
+    :param options: bootstrap_servers, group_id, auto_offset_reset and so on; see ``ConsumerOptions``.
+    :raises ConfigurationError: if an option is unknown or invalid.
     """
 
     __signature__ = ShownOptions("consumer_options.ConsumerOptions", "topics")
@@ -74,7 +75,7 @@ class Consumer(ConsumerFace):
         if self._wanted:
             self.subscribe(self._wanted)
 
-    # ------------------------------------------------------------ what to read
+    # Subscriptions and assignments.
 
     def subscribe(
         self,
@@ -82,13 +83,14 @@ class Consumer(ConsumerFace):
         pattern: TopicPattern = None,
         listener: Optional[RebalanceListener] = None,
     ) -> None:
-        """Share these topics with the others of the group; replaces what was subscribed to before.
+        """Subscribe to topics and share their partitions with the group. Replaces any earlier subscription.
 
-        :param topics: names.
-        :param pattern: instead of them a regular expression that matches from the start of a name;
-            topics that come later and match are read too. A :class:`SubscriptionPattern` is the broker's.
-        :param listener: hears of partitions that come and go, see :class:`RebalanceListener`.
-        :raises IllegalStateError: partitions were assigned by hand.
+        :param topics: topic names.
+        :param pattern: a regular expression to use instead of `topics`, matched at the start of each
+            name. Matching topics created later are included. A :class:`SubscriptionPattern` is matched
+            by the broker.
+        :param listener: a :class:`RebalanceListener` to call when partitions are assigned or revoked.
+        :raises IllegalStateError: if partitions were assigned with :meth:`assign`.
         """
         self._check_open()
         names = topics_of(topics)
@@ -99,51 +101,53 @@ class Consumer(ConsumerFace):
         self._run(lambda: self._core.subscribe(names, pattern))
 
     def unsubscribe(self) -> None:
-        """Leave the group and read nothing; commits before that, if enable_auto_commit."""
+        """Stop reading and leave the group. Commits first if enable_auto_commit is set."""
         self._check_open()
         self._wanted = []
         self._leave(True, self._seconds(None))
 
     def assign(self, partitions: Sequence[TopicPartition]) -> None:
-        """Read these partitions, whatever others do; replaces what was assigned before.
+        """Read these partitions without group coordination. Replaces any earlier assignment.
 
-        :raises IllegalStateError: topics were subscribed to.
+        :raises IllegalStateError: if the consumer is subscribed to topics.
         """
         self._check_open()
         wanted = partitions_of(partitions)
         self._run(lambda: self._core.assign(wanted))
 
     def pause(self, *partitions: TopicPartition) -> None:
-        """Hand out nothing of these until :meth:`resume`."""
+        """Stop returning records from these partitions until you call :meth:`resume`."""
         wanted = partitions_of(partitions)
         self._core.attention = True
         self._run(lambda: self._core.pause(wanted, True))
 
     def resume(self, *partitions: TopicPartition) -> None:
-        """Go on with what was paused."""
+        """Resume reading partitions that were paused."""
         wanted = partitions_of(partitions)
         self._run(lambda: self._core.pause(wanted, False))
 
-    # ------------------------------------------------------------ reading
+    # Reading.
 
     def poll(
         self, timeout_ms: float = 0, max_records: Optional[int] = None
     ) -> Dict[TopicPartition, List[ConsumerRecord]]:
-        """The next records by partition, in order; none when none came within the time.
+        """Return the next records, grouped by partition and in offset order. Returns an empty dict on
+        timeout.
 
-        :param timeout_ms: how long to wait while there are none.
-        :param max_records: at most so many; ``max_poll_records`` if nothing is said.
-        :raises GofkaError: what has gone wrong since the last poll: NoBrokersError when no broker answered
-            within request_timeout_ms, AuthenticationError, NoOffsetError, CorruptBatchError,
-            SerializationError and the like.
-        :raises IllegalStateError: nothing is subscribed to, or another thread is polling.
+        :param timeout_ms: how long to wait if no records are available.
+        :param max_records: maximum number of records to return. Defaults to ``max_poll_records``.
+        :raises GofkaError: for any error since the last poll, such as NoBrokersError (no broker
+            responded within request_timeout_ms), AuthenticationError, NoOffsetError, CorruptBatchError
+            or SerializationError.
+        :raises IllegalStateError: if there's no subscription or assignment, or another thread is
+            polling.
         """
         self._check_open()
         most = self._core.settings.max_poll_records if max_records is None else max_records
         if most < 1:
-            raise ValueError("max_records has to be at least 1")
+            raise ValueError("max_records must be at least 1")
         deadline = self._now() + max(0.0, timeout_ms) / 1000
-        self._breathe()
+        self._yield_to_loop()
         with self._in_use:
             while True:
                 if self._core.attention:
@@ -154,7 +158,7 @@ class Consumer(ConsumerFace):
                     return records
 
     def __iter__(self) -> Iterator[ConsumerRecord]:
-        """Records one by one, for ever; until none came for consumer_timeout_ms, if that is set."""
+        """Iterate over records. Runs forever unless consumer_timeout_ms is set and passes without a record."""
         return self._records()
 
     def __next__(self) -> ConsumerRecord:
@@ -180,7 +184,7 @@ class Consumer(ConsumerFace):
                     partition.ready_at = at
                     partition.position = record.offset + 1
                     yield record
-                    # Sought, paused, taken away, or read by a poll in between.
+                    # The loop body may have called seek, pause or poll, or the partition was revoked.
                     if core.attention or partition.ready is not records or partition.ready_at != at:
                         break
             finally:
@@ -188,7 +192,7 @@ class Consumer(ConsumerFace):
 
     def _next_partition(self) -> Optional[AssignedPartition]:
         deadline = self._now() + self._core.settings.consumer_timeout_s
-        self._breathe()
+        self._yield_to_loop()
         with self._in_use:
             while not self._closed:
                 if self._is_woken:
@@ -204,11 +208,11 @@ class Consumer(ConsumerFace):
                     return None
         return None
 
-    def _breathe(self) -> None:
-        """For gofka.aio, where others share the thread."""
+    def _yield_to_loop(self) -> None:
+        """Do nothing. gofka.aio yields to the event loop here."""
 
     def _wait(self, deadline: float) -> bool:
-        """False when the time is over, or somebody has called :meth:`wakeup`."""
+        """Wait for records. Return False on timeout or after :meth:`wakeup`."""
         if self._is_woken:
             self._is_woken = False
             return False
@@ -230,17 +234,17 @@ class Consumer(ConsumerFace):
                 self._shell.post(self._core.wake_fetcher)
 
     def _attend(self) -> None:
-        """Tell the listener what there is to tell."""
+        """Run the pending rebalance callbacks."""
         while True:
             gate = self._run(self._core.next_gate)
             if gate is None:
                 return
             try:
-                self._tell(gate)
+                self._call_listener(gate)
             finally:
                 self._pass(gate)
 
-    def _tell(self, gate: Gate) -> None:
+    def _call_listener(self, gate: Gate) -> None:
         listener_call(self._listener, gate.kind, gate.partitions)
 
     def _pass(self, gate: Gate) -> None:
@@ -250,40 +254,41 @@ class Consumer(ConsumerFace):
         self._run(passed)
 
     def wakeup(self) -> None:
-        """End the current poll or iteration, or else the next one. Threads and signal handlers may call it.
+        """Interrupt the current poll or iteration, or the next one if none is running.
 
-        An iteration ends before it returns another record, even if more have been fetched.
+        Safe to call from other threads and signal handlers. An iteration stops before its next record,
+        even if more have been fetched.
         """
         self._is_woken = self._core.attention = True
         if not self._closed:
             self._shell.post(self._core.attend)
 
-    # ------------------------------------------------------------ positions
+    # Positions.
 
     def seek(self, partition: TopicPartition, offset: int) -> None:
-        """Go on from this offset.
+        """Set the offset of the next record to read from a partition.
 
-        :raises IllegalStateError: the partition is not assigned.
+        :raises IllegalStateError: if the partition isn't assigned to this consumer.
         """
         tp = partition_of(partition)
         if not isinstance(offset, int) or offset < 0:
-            raise ValueError(f"{offset!r} is not an offset")
+            raise ValueError(f"{offset!r} is not a valid offset")
         self._run(lambda: self._core.seek(tp, offset))
 
     def seek_to_beginning(self, *partitions: TopicPartition) -> None:
-        """Go on from the first record that there is; of all assigned partitions if none are named."""
+        """Seek to the oldest available record. Defaults to all assigned partitions."""
         wanted = partitions_of(partitions)
         self._run(lambda: self._core.seek_to(wanted, EARLIEST))
 
     def seek_to_end(self, *partitions: TopicPartition) -> None:
-        """Go on with what comes after now; in all assigned partitions if none are named."""
+        """Seek to the end, so that only new records are read. Defaults to all assigned partitions."""
         wanted = partitions_of(partitions)
         self._run(lambda: self._core.seek_to(wanted, LATEST))
 
     def position(self, partition: TopicPartition, timeout_ms: Optional[float] = None) -> int:
-        """The offset of the next record to be handed out; waits until it is known.
+        """Return the offset of the next record to read, waiting until it's known.
 
-        :raises ClientTimeoutError: it did not become known.
+        :raises ClientTimeoutError: if the position isn't known within the timeout.
         """
         tp, limit_s = partition_of(partition), self._seconds(timeout_ms)
         return self._run(lambda: self._core.position(tp, limit_s), limit_s)
@@ -291,13 +296,15 @@ class Consumer(ConsumerFace):
     def beginning_offsets(
         self, partitions: Sequence[TopicPartition], timeout_ms: Optional[float] = None
     ) -> Dict[TopicPartition, int]:
-        """The first offset of each that there is a record for, or will be."""
+        """Return the first available offset of each partition."""
         return self._edges(partitions, EARLIEST, timeout_ms)
 
     def end_offsets(
         self, partitions: Sequence[TopicPartition], timeout_ms: Optional[float] = None
     ) -> Dict[TopicPartition, int]:
-        """The offset behind the last record of each; behind the last stable one if read_committed."""
+        """Return the offset after each partition's last record, or the last stable offset if
+        read_committed.
+        """
         return self._edges(partitions, LATEST, timeout_ms)
 
     def _edges(
@@ -311,22 +318,25 @@ class Consumer(ConsumerFace):
     def offsets_for_times(
         self, timestamps: Mapping[TopicPartition, int], timeout_ms: Optional[float] = None
     ) -> Dict[TopicPartition, Optional[OffsetAndTimestamp]]:
-        """The first record that is not older, for times in ms since 1970; None where there is none."""
+        """Find the first record at or after a timestamp in each partition.
+
+        Timestamps are milliseconds since the Unix epoch. A partition with no such record maps to None.
+        """
         times, order = times_of(timestamps)
         limit_s = self._seconds(timeout_ms)
         found = self._run(lambda: self._core.offsets(times, limit_s), limit_s)
         return {tp: found[tp] if found[tp].offset >= 0 else None for tp in order}
 
-    # ------------------------------------------------------------ commits
+    # Commits.
 
     def commit(
         self, offsets: Optional[CommitOffsets] = None, timeout_ms: Optional[float] = None
     ) -> None:
-        """Store how far the group has read: behind all records that were handed out, if nothing is said.
+        """Commit offsets for the group and wait for the result.
 
-        :param offsets: of the next record to be read, for each partition.
-        :raises CommitFailedError: the group has rebalanced, and what was read may be others' by now.
-        :raises GofkaError: it was not stored in time, or may not be.
+        :param offsets: the next offset to read for each partition. Defaults to the current positions.
+        :raises CommitFailedError: if the group has rebalanced, so another member may own the partitions.
+        :raises GofkaError: if the commit times out or is rejected.
         """
         given = None if offsets is None else offsets_of(offsets)
         limit_s = self._seconds(timeout_ms)
@@ -338,27 +348,31 @@ class Consumer(ConsumerFace):
         metadata: bool = False,
         timeout_ms: Optional[float] = None,
     ) -> Union[None, int, OffsetAndMetadata]:
-        """What the group has committed of a partition: the offset, or with its metadata; None: nothing."""
+        """Return the group's committed offset for a partition, or None if it has none.
+
+        :param metadata: return an OffsetAndMetadata instead of an int.
+        """
         tp, limit_s = partition_of(partition), self._seconds(timeout_ms)
         found = self._run(lambda: self._core.commits.committed([tp], limit_s), limit_s)
         return committed_answer(tp, found, metadata)
 
-    # ------------------------------------------------------------ topics
+    # Topics.
 
     def partitions_for_topic(self, topic: str) -> Optional[Set[int]]:
-        """Numbers of its partitions; None when there is no such topic."""
+        """Return a topic's partition numbers, or None if the topic doesn't exist."""
         return self._run(lambda: self._core.partitions_for_topic(topic))
 
     def topics(self) -> Set[str]:
-        """All topics this client may see, but Kafka's own."""
+        """Return all topics that this client is allowed to see, except internal ones."""
         return set(self._run(self._core.topics))
 
-    # ------------------------------------------------------------ the end
+    # Closing.
 
     def close(self, autocommit: bool = True, timeout_ms: Optional[float] = None) -> None:
-        """Commit (if enable_auto_commit), leave the group, end the thread. Again: nothing happens.
+        """Leave the group and close the consumer. Safe to call twice.
 
-        :param timeout_ms: 30 s if nothing is said; what is not done by then is left undone.
+        :param autocommit: commit first if enable_auto_commit is set.
+        :param timeout_ms: maximum time to spend committing and leaving. Default: 30,000.
         """
         if self._closed:
             return
@@ -370,7 +384,7 @@ class Consumer(ConsumerFace):
         try:
             self._leave(autocommit, 30.0 if timeout_ms is None else timeout_ms / 1000)
         except GofkaError as error:
-            log.warning("closing a consumer: %s", error)
+            log.warning("error while closing the consumer: %s", error)
         finally:
             if not self._shell.closed:
                 self._shell.post(self._core.close)
@@ -379,7 +393,7 @@ class Consumer(ConsumerFace):
     def _leave(self, autocommit: bool, limit_s: float) -> None:
         gate = self._run(lambda: self._core.begin_leaving(autocommit, limit_s / 2), limit_s)
         try:
-            self._tell(gate)
+            self._call_listener(gate)
         finally:
             self._listener = None
             self._run(lambda: self._core.leave(limit_s / 2), limit_s)

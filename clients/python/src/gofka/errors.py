@@ -1,9 +1,8 @@
-"""Every error of this package. All are below :class:`GofkaError`.
+"""All exceptions of this package. Each is a subclass of :class:`GofkaError`.
 
-Errors that a broker answered are below :class:`BrokerError`, one class for each of Kafka's codes,
-named after Kafka's name: UNKNOWN_TOPIC_OR_PARTITION is `UnknownTopicOrPartitionError`. Each class says
-whether the same call may succeed later (`retriable`), whether the client is lost (`fatal`), and what
-to do (`advice`).
+Errors returned by a broker are subclasses of :class:`BrokerError`, one for each Kafka error code:
+UNKNOWN_TOPIC_OR_PARTITION is `UnknownTopicOrPartitionError`. Every class has `retriable` (the same call
+may succeed later), `fatal` (the client must be closed) and `advice` (what to do).
 """
 
 from __future__ import annotations
@@ -15,7 +14,7 @@ from ._protocol.broker_errors import BY_CODE, UnknownServerError
 
 
 def for_code(code: int, message: str = "") -> BrokerError:
-    """The exception for an error code of a response; unknown codes are UnknownServerError."""
+    """Return the exception for a response's error code. Unknown codes map to UnknownServerError."""
     known = BY_CODE.get(code)
     if known is None:
         return UnknownServerError(f"{message}: error code {code}" if message else f"error {code}")

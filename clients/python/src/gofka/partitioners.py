@@ -1,11 +1,9 @@
-"""Which partition a record goes to.
+"""Partitioners choose a partition for each record that is sent without one.
 
-Place in the flow: the producer asks its partitioner for every record whose partition the caller has
-not named, after the key and value were serialized.
-
-``Producer(partitioner=...)`` takes one of the names in :data:`PARTITIONERS`, an object with the
-methods of :class:`Partitioner`, or a plain function as kafka-python has it:
-``partitioner(key_bytes, all_partitions, available_partitions) -> partition``.
+The producer calls its partitioner after serializing the key and value. ``Producer(partitioner=...)``
+accepts a name from :data:`PARTITIONERS`, an object with the methods of :class:`Partitioner`, or a
+kafka-python style function: ``partitioner(key_bytes, all_partitions, available_partitions) ->
+partition``.
 """
 
 from __future__ import annotations
@@ -32,25 +30,27 @@ _SEED = 0x9747B28C
 
 
 class Partitioner:
-    """What the producer needs of one. It is called on the thread that calls ``send``."""
+    """Base class for partitioners. :meth:`partition` runs on the thread that calls ``send``."""
 
     def partition(
         self, topic: str, key: Optional[bytes], partitions: Sequence[int], available: Sequence[int]
     ) -> int:
-        """One of ``partitions`` (all of the topic, from 0). ``available``: those that have a leader."""
+        """Return one of ``partitions``, the topic's partition numbers. ``available`` lists those with a
+        leader.
+        """
         raise NotImplementedError
 
     def on_new_batch(self, topic: str) -> None:
-        """A batch of the topic takes no more records: a sticky one goes on to another partition."""
+        """Called when one of the topic's batches is closed. Sticky partitioners switch partitions here."""
 
     def __repr__(self) -> str:
         return f"<{type(self).__name__}>"
 
 
 def murmur2(data: bytes) -> int:
-    """MurmurHash2 of 32 bits with the seed that Kafka chose, as an unsigned number.
+    """Return the 32-bit MurmurHash2 of ``data`` with Kafka's seed.
 
-    The same as ``org.apache.kafka.common.utils.Utils.murmur2`` but for the sign.
+    Matches ``org.apache.kafka.common.utils.Utils.murmur2``, except that the result is unsigned.
     """
     size = len(data)
     h = (_SEED ^ size) & _MASK
@@ -75,7 +75,7 @@ def _words(data: bytes, whole: int) -> "List[int]":
 
 
 class _Sticky:
-    """One partition of a topic until its batch is closed, then another (KIP-480)."""
+    """Sticks to one partition per topic until its batch is closed, then picks again (KIP-480)."""
 
     def __init__(self) -> None:
         self._current: Dict[str, int] = {}
@@ -94,7 +94,9 @@ class _Sticky:
 
 
 class DefaultPartitioner(Partitioner):
-    """As Java's: records with a key by its murmur2, the others by batches to one partition after another."""
+    """Matches the Java client: hashes keys with murmur2, and sends keyless records to one partition per
+    batch.
+    """
 
     def __init__(self) -> None:
         self._sticky = _Sticky()
@@ -111,7 +113,7 @@ class DefaultPartitioner(Partitioner):
 
 
 class StickyPartitioner(Partitioner):
-    """Keys count for nothing: all records go by batches to one partition after another."""
+    """Ignores keys and sends records to one partition until its batch is closed."""
 
     def __init__(self) -> None:
         self._sticky = _Sticky()
@@ -126,7 +128,7 @@ class StickyPartitioner(Partitioner):
 
 
 class RoundRobinPartitioner(Partitioner):
-    """Every record to the next partition, whatever its key."""
+    """Ignores keys and sends each record to the next partition."""
 
     def __init__(self) -> None:
         self._next: Dict[str, int] = {}
@@ -141,15 +143,15 @@ class RoundRobinPartitioner(Partitioner):
 
 
 class ConsistentPartitioner(Partitioner):
-    """By the CRC-32 of the key, as librdkafka's ``consistent_random``, its default, and ``consistent``.
+    """Hashes keys with CRC-32, like librdkafka's ``consistent_random`` (its default) and ``consistent``.
 
-    :param keyless: where records without a key (or with an empty one) go: ``"random"``, or ``"hash"``
-        for the one partition that an empty key hashes to.
+    :param keyless: where records with a missing or empty key go: ``"random"`` for a random partition, or
+        ``"hash"`` for the partition that an empty key hashes to.
     """
 
     def __init__(self, keyless: str = "random") -> None:
         if keyless not in ("random", "hash"):
-            raise ValueError("keyless is 'random' or 'hash'")
+            raise ValueError("keyless must be 'random' or 'hash'")
         self._random = keyless == "random"
 
     def partition(
@@ -174,7 +176,7 @@ class _Plain(Partitioner):
         return self._function(key, list(partitions), list(available))
 
 
-#: What the names stand for; "murmur2" is another name of the default.
+#: Built-in partitioners by name. "murmur2" is an alias for "default".
 PARTITIONERS: Dict[str, Callable[[], Partitioner]] = {
     "default": DefaultPartitioner,
     "murmur2": DefaultPartitioner,
@@ -186,26 +188,26 @@ PARTITIONERS: Dict[str, Callable[[], Partitioner]] = {
 
 
 def make_partitioner(given: Union[None, str, Partitioner, PlainFunction]) -> Partitioner:
-    """What a producer uses for its ``partitioner`` option; None is the default one.
+    """Create the partitioner for a producer's ``partitioner`` option. None selects the default.
 
-    :raises ValueError: there is none of that name.
-    :raises TypeError: it is nothing that could be one.
+    :raises ValueError: if the name is unknown.
+    :raises TypeError: if the value isn't a name, a function or a partitioner.
     """
     if given is None:
         return DefaultPartitioner()
     if isinstance(given, str):
         if given not in PARTITIONERS:
-            raise ValueError(f"partitioner is to be one of {', '.join(PARTITIONERS)}, not {given!r}")
+            raise ValueError(f"partitioner must be one of {', '.join(PARTITIONERS)}, not {given!r}")
         return PARTITIONERS[given]()
     if callable(getattr(given, "partition", None)):
         return given if isinstance(given, Partitioner) else _Foreign(given)
     if callable(given):
         return _Plain(given)
-    raise TypeError("partitioner is a name, a function or an object with a method partition")
+    raise TypeError("partitioner must be a name, a function, or an object with a partition method")
 
 
 class _Foreign(Partitioner):
-    """An object that has `partition`, and `on_new_batch` if it wants to."""
+    """Adapts any object with a `partition` method and an optional `on_new_batch` method."""
 
     def __init__(self, given: Any) -> None:
         self._given = given

@@ -32,7 +32,7 @@ from ._shell.record_future import RecordFuture
 from ._shell.threads import ThreadShell, slice_of
 from .records import ConsumerGroupMetadata, Header
 
-# For programs that import them from here.
+# Re-exported for programs that import these names from this module.
 from ._errors import GofkaError as GofkaError
 from .records import OffsetAndMetadata as OffsetAndMetadata
 from .records import RecordMetadata as RecordMetadata
@@ -47,22 +47,24 @@ __all__ = ["Producer", "RecordFuture"]
 
 
 class Producer:
-    """Sends records. May be shared by threads.
+    """Sends records to Kafka. Thread-safe.
 
-    `send` answers at once, while a thread of its own delivers. Options are kafka-python's; see the
-    documentation for the table. A program that ends without `close()` waits up to ten seconds for what was
-    sent, and tells how many records were not delivered.
+    `send` queues a record and returns, and a background thread delivers it. Options have the same names
+    as in kafka-python. If the program exits without calling `close()`, the producer waits up to ten
+    seconds for queued records and logs how many it couldn't deliver.
     """
 
     __signature__ = ShownOptions("producer_options.ProducerOptions")
 
     def __init__(self, **options: Unpack[ProducerOptions]) -> None:
-        """
-        :raises ConfigurationError: an option is unknown or has no legal value.
-        :raises MissingCodecError: compression_type needs a package.
+        """Create a producer.
+
+        :raises ConfigurationError: if an option is unknown or invalid.
+        :raises MissingCodecError: if compression_type needs a package that isn't installed.
         """
         shell = self._shell = ThreadShell("gofka-producer")
-        # Nothing that the thread holds may hold this object, which ends the thread when it is lost.
+        # The thread must not reference this object, or it would never be collected and the thread never
+        # stop.
         self._core = ProducerCore(shell, options, lambda: shell.post(sender.wake))
         sender = self._core.sender
         self._accumulator = self._core.accumulator
@@ -78,7 +80,7 @@ class Producer:
         self._sender = sender
         self._leftover = Leftover(self._shell, self._core)
         self._finalizer = weakref.finalize(self, self._leftover.deliver)
-        # At the program's end all producers deliver beside each other.
+        # At exit, leftovers.py flushes all producers in parallel instead.
         self._finalizer.atexit = False  # type: ignore[misc]  # typeshed lacks its setter
 
     def send(
@@ -91,32 +93,32 @@ class Producer:
         timestamp_ms: Optional[int] = None,
         on_delivery: Optional[Delivery] = None,
     ) -> RecordFuture:
-        """Send one record; answers at once what will become of it.
+        """Queue a record and return a future for its delivery.
 
-        Waits up to max_block_ms for the metadata of a topic not used before, and for memory.
+        Blocks for up to max_block_ms if the topic's metadata isn't known yet or the buffer is full.
 
-        :param value: bytes, text (sent as UTF-8), or anything that value_serializer takes. None deletes the key
-            from a compacted topic; no serializer is called for it.
-        :param headers: pairs of name and bytes, or a mapping.
-        :param timestamp_ms: ms since 1970; now if left out.
-        :param on_delivery: `callback(error, metadata)`, called on the producer's thread.
-        :raises SerializationError: a serializer raised, or there is none.
-        :raises RecordTooLargeError: it does not fit max_request_size.
-        :raises BufferFullError: no memory within max_block_ms.
-        :raises ClientTimeoutError: no metadata within max_block_ms.
-        :raises ClientClosedError, ForkedError: the producer cannot be used any more.
+        :param value: bytes, a str (sent as UTF-8), or anything value_serializer accepts. None is a
+            tombstone, which deletes the key from a compacted topic; the serializer isn't called for it.
+        :param headers: a list of (name, bytes) pairs, or a mapping.
+        :param timestamp_ms: milliseconds since the Unix epoch. Defaults to the current time.
+        :param on_delivery: called as `callback(error, metadata)` on the producer's thread.
+        :raises SerializationError: if a serializer fails, or the key or value needs one and none is set.
+        :raises RecordTooLargeError: if the record exceeds max_request_size.
+        :raises BufferFullError: if the buffer is still full after max_block_ms.
+        :raises ClientTimeoutError: if the topic's metadata isn't available within max_block_ms.
+        :raises ClientClosedError, ForkedError: if the producer is closed or was created before a fork.
         """
         config = self._config
         if key is not None and (config.key_serializer is not None or type(key) is not bytes):
             key = self._core.serialized(config.key_serializer, "key", key)
         if value is not None and (config.value_serializer is not None or type(value) is not bytes):
             value = self._core.serialized(config.value_serializer, "value", value)
-        told = None if headers is None else self._core.headers_of(headers)
+        pairs = None if headers is None else self._core.headers_of(headers)
         info = self._topics.get(topic)
         if info is None or not info.all or self._closed or self._shell.forked:
             info = self._learn(topic)
-        if told or (len(value) if value else 0) + (len(key) if key else 0) > self._size_free:
-            self._core.check_size(key, value, told)
+        if pairs or (len(value) if value else 0) + (len(key) if key else 0) > self._size_free:
+            self._core.check_size(key, value, pairs)
         if partition is None:
             number = config.partitioner.partition(topic, key, info.all, info.available)
         else:
@@ -124,7 +126,7 @@ class Producer:
         part = self._parts.get((topic, number))
         if part is None:
             if number not in info.partitions:
-                # It may be new.
+                # The partition may have been added since the last metadata refresh.
                 self._shell.run(lambda: self._core.client.cluster.refresh([topic]))
                 info = self._learn(topic)
             part = self._accumulator.part(topic, self._core.pick(info, key, number))
@@ -134,9 +136,9 @@ class Producer:
         with self._lock:
             if self._core.transactions is not None:
                 self._core.transactions.check_sending()
-            batch = self._accumulator.try_append(part, stamp, key, value, told)
+            batch = self._accumulator.try_append(part, stamp, key, value, pairs)
             if batch is None:
-                batch = self._append_when_free(part, stamp, key, value, told)
+                batch = self._append_when_free(part, stamp, key, value, pairs)
             index = batch.count - 1
             if on_delivery is not None:
                 if batch.callbacks is None:
@@ -145,22 +147,22 @@ class Producer:
         return RecordFuture(batch, index, self)
 
     def flush(self, timeout: Optional[float] = None) -> None:
-        """Send all that waits, and wait until every record is delivered or given up.
+        """Send all queued records and wait until each is delivered or has failed.
 
-        :param timeout: seconds.
-        :raises ClientTimeoutError: some are still under way.
+        :param timeout: maximum time to wait, in seconds.
+        :raises ClientTimeoutError: if records are still pending after the timeout.
         """
         self._check_open()
         self._shell.run(self._sender.flush, timeout)
 
     def close(self, timeout: Optional[float] = None) -> None:
-        """Deliver what waits, then end; an open transaction is aborted. May be called again.
+        """Deliver queued records and close the producer. Aborts an open transaction. Safe to call twice.
 
-        :param timeout: seconds for what waits; what is not delivered by then fails with
+        A signal handler that interrupted `send` can't wait. In that case `close` returns immediately,
+        and queued records get up to ten seconds when the program exits.
+
+        :param timeout: maximum time to wait, in seconds. Records still pending then fail with
             ClientClosedError. None waits as long as delivery_timeout_ms allows.
-
-        A signal handler that has interrupted `send` cannot wait: there what waits is delivered when the program
-        ends, within ten seconds.
         """
         if self._has_ended or self._shell.forked:
             return
@@ -184,14 +186,14 @@ class Producer:
             self._shell.close()
 
     def partitions_for(self, topic: str) -> List[int]:
-        """The partitions of a topic, which is created if the broker allows that.
+        """Return a topic's partition numbers. Creates the topic if the broker allows it.
 
-        :raises ClientTimeoutError: not known within max_block_ms.
+        :raises ClientTimeoutError: if the metadata isn't available within max_block_ms.
         """
         return list(self._learn(topic).all)
 
     def metrics(self) -> Dict[str, float]:
-        """Counters since the start, and what waits now."""
+        """Return the producer's counters and its current buffer usage."""
         numbers = dict(self._core.client.metrics)
         numbers["buffer_bytes"] = self._accumulator.used
         numbers["batches_waiting"] = len(self._accumulator.incomplete)
@@ -200,16 +202,18 @@ class Producer:
     # Transactions.
 
     def init_transactions(self) -> None:
-        """Take over the transactional_id, and abort what its previous producer left open.
+        """Register the transactional_id and abort any transaction that its previous producer left open.
 
-        :raises ProducerFencedError, ClientTimeoutError, IllegalStateError:
+        :raises ProducerFencedError: if a newer producer uses the same transactional_id.
+        :raises ClientTimeoutError: if this takes longer than max_block_ms.
+        :raises IllegalStateError: if transactional_id isn't set or transactions are already initialized.
         """
         self._shell.run(self._transactions.init)
 
     def begin_transaction(self) -> None:
-        """Begin a transaction. The first one calls :meth:`init_transactions` unless you have.
+        """Start a transaction. Calls :meth:`init_transactions` first if needed.
 
-        :raises IllegalStateError: the previous transaction hasn't ended.
+        :raises IllegalStateError: if the previous transaction is still open.
         """
         self._check_open()
         if self._transactions.is_new:
@@ -217,14 +221,16 @@ class Producer:
         self._transactions.begin()
 
     def commit_transaction(self) -> None:
-        """Deliver all records and offsets of the transaction, and commit it.
+        """Deliver the transaction's records and offsets, then commit it.
 
-        :raises GofkaError: a record was not delivered, or the coordinator refused: abort it.
+        :raises GofkaError: if a record failed or the coordinator rejected the commit. Abort the
+            transaction.
+        :raises ClientTimeoutError: if the coordinator didn't respond. Call this method again.
         """
         self._shell.run(self._transactions.commit)
 
     def abort_transaction(self) -> None:
-        """Give up what has not left, and have the rest skipped by read_committed consumers."""
+        """Abort the transaction. Unsent records fail, and read_committed consumers skip those already sent."""
         self._shell.run(self._transactions.abort)
 
     def send_offsets_to_transaction(
@@ -235,13 +241,13 @@ class Producer:
         group_id: Optional[str] = None,
         group_metadata: Union[None, str, ConsumerGroupMetadata] = None,
     ) -> None:
-        """Commit a consumer's offsets with the transaction.
+        """Commit a consumer's offsets as part of the transaction.
 
-        :param offsets: of the next record to read, for each partition: numbers, or OffsetAndMetadata.
-        :param group: `consumer.group_metadata()`, which also fences consumers that have lost their partitions, or
-            the group's name.
-        :param group_id: the same, by aiokafka's name.
-        :param group_metadata: the same, by kafka-python's name.
+        :param offsets: the next offset to read for each partition, as an int or an OffsetAndMetadata.
+        :param group: `consumer.group_metadata()` or the group id. Prefer the metadata, which also fences
+            consumers that have lost their partitions.
+        :param group_id: aiokafka's name for `group`.
+        :param group_metadata: kafka-python's name for `group`.
         """
         given, metadata = offsets_of(offsets), group_of(group, group_id, group_metadata)
         transactions = self._transactions
@@ -249,7 +255,7 @@ class Producer:
 
     @contextmanager
     def transaction(self) -> Iterator[Producer]:
-        """Begin a transaction and commit it after the block. Abort it if the block raises."""
+        """Run a block in a transaction. Commits when the block ends, and aborts if it raises."""
         self.begin_transaction()
         try:
             yield self
@@ -274,12 +280,12 @@ class Producer:
     def __exit__(self, *_: object) -> None:
         self.close()
 
-    # Inside.
+    # Internals.
 
     @property
     def _transactions(self) -> Transactions:
         if self._core.transactions is None:
-            raise IllegalStateError("transactions need the option transactional_id")
+            raise IllegalStateError("transactions require the transactional_id option")
         return self._core.transactions
 
     def _check_open(self) -> None:
@@ -289,7 +295,7 @@ class Producer:
     def _learn(self, topic: str) -> TopicInfo:
         self._check_open()
         if not isinstance(topic, str) or not topic:
-            raise SerializationError(f"the topic has to be a str that is not empty, not {topic!r}")
+            raise SerializationError(f"topic must be a non-empty str, not {topic!r}")
         info = self._topics.get(topic)
         if info is not None and info.all:
             return info
@@ -304,7 +310,7 @@ class Producer:
         value: Optional[bytes],
         headers: Optional[List[Header]],
     ) -> PendingBatch:
-        """With the lock held, which waiting gives away."""
+        """Wait for buffer space, then append. Call with the lock held; it's released while waiting."""
         if self._shell.is_own_thread():
             raise WrongThreadError("the buffer is full, and a callback cannot wait for it")
         accumulator = self._accumulator
@@ -318,7 +324,7 @@ class Producer:
                 left = deadline - time.monotonic()
                 if left <= 0:
                     seconds = self._config.block_s
-                    raise BufferFullError(f"no room for the record within {seconds:.3g} s: {accumulator.used} bytes wait to be sent")
+                    raise BufferFullError(f"the buffer is still full after {seconds:.3g} s, with {accumulator.used} bytes queued")
                 if not accumulator.is_full:
                     accumulator.is_full = True
                     if not accumulator.wake_posted:
@@ -350,7 +356,7 @@ class Producer:
                         return batch, index
                     left = None if deadline is None else deadline - time.monotonic()
                     if left is not None and left <= 0:
-                        raise ClientTimeoutError(f"not delivered within {timeout:.3g} s")
+                        raise ClientTimeoutError(f"the record was not delivered within {timeout:.3g} s")
                     if self._shell.forked:
                         self._shell.refuse()
                     accumulator.changed.wait(slice_of(left))

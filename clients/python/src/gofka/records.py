@@ -1,10 +1,10 @@
-"""What users see of records: what was read, where it was written, what was committed."""
+"""Named tuples for records, partitions and offsets."""
 
 from __future__ import annotations
 
 from typing import Any, NamedTuple, Optional, Sequence, Tuple
 
-#: Name and value; order and repetitions are kept, the value may be None.
+#: A header's name and value. The value may be None. Headers keep their order, and names may repeat.
 Header = Tuple[str, Optional[bytes]]
 
 
@@ -14,7 +14,7 @@ class TopicPartition(NamedTuple):
 
 
 class OffsetAndMetadata(NamedTuple):
-    """A committed offset: of the record to be read next."""
+    """A committed offset, which is the offset of the next record to read."""
 
     offset: int
     metadata: str = ""
@@ -28,7 +28,10 @@ class OffsetAndTimestamp(NamedTuple):
 
 
 class RecordMetadata(NamedTuple):
-    """Where a record was written. `offset` is -1 when acks=0; `timestamp` in ms since 1970."""
+    """The location of a delivered record.
+
+    `offset` is -1 when acks=0. `timestamp` is in milliseconds since the Unix epoch.
+    """
 
     topic: str
     partition: int
@@ -41,7 +44,11 @@ class RecordMetadata(NamedTuple):
 
 
 class ConsumerRecord(NamedTuple):
-    """A record as it was read. `timestamp` in ms since 1970; 0 create time, 1 log append time."""
+    """A record returned by a consumer.
+
+    `timestamp` is in milliseconds since the Unix epoch. `timestamp_type` is 0 for create time and 1 for
+    log append time.
+    """
 
     topic: str
     partition: int
@@ -55,16 +62,16 @@ class ConsumerRecord(NamedTuple):
 
 
 class SubscriptionPattern(NamedTuple):
-    """A regular expression (RE2) that the broker matches whole names with; for ``group_protocol="consumer"``.
+    """An RE2 regular expression that the broker matches against whole topic names (KIP-848).
 
-    Consumers so need not look at all topics themselves (KIP-848).
+    Requires ``group_protocol="consumer"``.
     """
 
     pattern: str
 
 
 class ConsumerGroupMetadata(NamedTuple):
-    """Who a consumer is in its group; what a producer needs to commit offsets in a transaction."""
+    """A consumer's identity in its group. A producer needs it to commit offsets in a transaction."""
 
     group_id: str
     generation_id: int = -1

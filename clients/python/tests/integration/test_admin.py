@@ -1,4 +1,4 @@
-"""The admin against a broker: every call, and what each does with what is wrong."""
+"""Every admin call against a broker, including its errors."""
 
 import asyncio
 
@@ -30,7 +30,7 @@ from gofka.admin import (
 from gofka.records import OffsetAndMetadata
 
 
-def test_topics_are_made_described_and_deleted(admin):
+def test_creates_describes_and_deletes_topics(admin):
     name, plain = fresh_name(), fresh_name()
     wanted = [NewTopic(name, 3, 1, topic_configs={"retention.ms": "60000"}), plain]
     assert admin.create_topics(wanted, validate_only=True) == {name: None, plain: None}
@@ -54,7 +54,7 @@ def test_topics_are_made_described_and_deleted(admin):
     wait_for(is_gone)
 
 
-def test_topics_that_cannot_be(admin):
+def test_rejects_duplicate_and_invalid_topics(admin):
     name = fresh_name()
     admin.create_topics([NewTopic(name, 1, 1)])
     with pytest.raises(errors.TopicAlreadyExistsError, match=name):
@@ -76,7 +76,7 @@ def test_topics_that_cannot_be(admin):
         admin.delete_topics([name], timeout_ms=5000)
 
 
-def test_replicas_by_hand(admin):
+def test_creates_a_topic_with_manual_replica_assignments(admin):
     name = fresh_name()
     broker = admin.describe_cluster().brokers[0].node_id
     admin.create_topics([NewTopic(name, replica_assignments={0: [broker], 1: [broker]})])
@@ -84,7 +84,7 @@ def test_replicas_by_hand(admin):
     admin.delete_topics([name])
 
 
-def test_partitions(admin, make_topic):
+def test_adds_partitions_but_never_removes_them(admin, make_topic):
     name = make_topic(1)
     assert admin.create_partitions({name: 3}) == {name: None}
     assert admin.create_partitions({name: NewPartitions(4)}, validate_only=True) == {name: None}
@@ -93,7 +93,7 @@ def test_partitions(admin, make_topic):
         admin.create_partitions({name: 2})
 
 
-def test_configs(admin, make_topic):
+def test_describes_and_alters_configs(admin, make_topic):
     name = make_topic(1)
     topic = ConfigResource(ConfigResourceType.TOPIC, name)
     found = admin.describe_configs([topic], include_synonyms=True)[topic.key]
@@ -113,19 +113,19 @@ def test_configs(admin, make_topic):
     assert "log.retention.hours" in admin.describe_configs([of_broker])[of_broker.key]
 
 
-def test_cluster(admin, bootstrap):
+def test_describes_the_cluster(admin, bootstrap):
     cluster = admin.describe_cluster()
     assert cluster.cluster_id
     assert f"{cluster.brokers[0].host}:{cluster.brokers[0].port}" == bootstrap
 
 
-def test_log_dirs(admin, make_topic, against):
+def test_describes_log_dirs(admin, make_topic, against):
     name = make_topic(2)
     wanted = {TopicPartition(name, 0), TopicPartition(name, 1)}
     wait_for(lambda: wanted <= set(admin.describe_log_dirs()[0].partitions))
 
 
-def test_records_are_deleted_and_offsets_listed(admin, make_topic, fill):
+def test_deletes_records_and_lists_offsets(admin, make_topic, fill):
     name = make_topic(2)
     fill(name, 10, partition=0)
     tps = [TopicPartition(name, 0), TopicPartition(name, 1)]
@@ -143,7 +143,7 @@ def test_records_are_deleted_and_offsets_listed(admin, make_topic, fill):
 
 
 @pytest.mark.parametrize("protocol", ["classic", "consumer"])
-def test_groups(admin, bootstrap, make_topic, fill, protocol):
+def test_manages_groups_and_their_offsets(admin, bootstrap, make_topic, fill, protocol):
     name, group = make_topic(2), fresh_name("g")
     fill(name, 10, partition=1)
     with Consumer(
@@ -186,7 +186,7 @@ def test_groups(admin, bootstrap, make_topic, fill, protocol):
         admin.delete_groups([group])
 
 
-def test_a_member_is_thrown_out(admin, bootstrap, make_topic):
+def test_removes_a_group_member(admin, bootstrap, make_topic):
     name, group = make_topic(1), fresh_name("g")
     with Consumer(name, bootstrap_servers=bootstrap, group_id=group, group_instance_id="i") as consumer:
         while not consumer.assignment():
@@ -197,7 +197,7 @@ def test_a_member_is_thrown_out(admin, bootstrap, make_topic):
             admin.remove_group_members(group, [MemberToRemove("nobody")])
 
 
-def test_acls(make_broker):
+def test_creates_describes_and_deletes_acls(make_broker):
     settings = {
         "authorizer.class.name": "org.apache.kafka.metadata.authorizer.StandardAuthorizer",
         "super.users": "User:ANONYMOUS",
@@ -211,12 +211,12 @@ def test_acls(make_broker):
         assert admin.delete_acls([ACLFilter()]) == [acl]
 
 
-def test_a_cluster_without_an_authorizer_says_so(admin):
+def test_acl_calls_fail_without_an_authorizer(admin):
     with pytest.raises(errors.SecurityDisabledError):
         admin.describe_acls(ACLFilter())
 
 
-def test_scram_users(admin):
+def test_creates_and_deletes_scram_users(admin):
     upsertion = UserScramCredentialUpsertion("alice", ScramMechanism.SCRAM_SHA_256, "secret", 8192)
     assert admin.alter_user_scram_credentials([upsertion]) == {"alice": None}
 
@@ -226,7 +226,7 @@ def test_scram_users(admin):
         except errors.ResourceNotFoundError:
             return None
 
-    # The controller has answered; the broker that is asked hears of it a moment later.
+    # The controller has responded, but the broker that serves the read may lag briefly.
     wait_for(lambda: described() is not None)
     assert described() == {"alice": [ScramCredentialInfo(ScramMechanism.SCRAM_SHA_256, 8192)]}
     deletion = UserScramCredentialDeletion("alice", ScramMechanism.SCRAM_SHA_256)
@@ -236,7 +236,7 @@ def test_scram_users(admin):
         admin.alter_user_scram_credentials([upsertion._replace(iterations=1)])
 
 
-def test_no_broker():
+def test_raises_when_unreachable_closed_or_misconfigured():
     with Admin(bootstrap_servers="127.0.0.1:1", default_api_timeout_ms=500) as admin:
         with pytest.raises(errors.NoBrokersError):
             admin.list_topics()
@@ -246,7 +246,7 @@ def test_no_broker():
         Admin(cliend_id="x")
 
 
-def test_the_twin_for_asyncio(bootstrap):
+def test_asyncio_admin_manages_topics(bootstrap):
     async def main():
         name = fresh_name()
         async with aio.Admin(bootstrap_servers=bootstrap) as admin:

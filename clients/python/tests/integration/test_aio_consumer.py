@@ -1,4 +1,4 @@
-"""The consumer for asyncio: the same, awaited."""
+"""The asyncio consumer against a broker."""
 
 import asyncio
 
@@ -19,12 +19,12 @@ async def until(condition, seconds=30):
 
 
 @pytest.mark.parametrize("protocol", ["classic", "consumer"])
-def test_a_group(bootstrap, make_topic, fill, protocol):
+def test_reads_in_a_group_with_an_async_listener(bootstrap, make_topic, fill, protocol):
     name, group = make_topic(2), fresh_name("g")
     fill(name, 100)
     calls = []
 
-    class Told(RebalanceListener):
+    class Listener(RebalanceListener):
         async def on_partitions_assigned(self, assigned):
             await asyncio.sleep(0)
             calls.append(("+", len(assigned)))
@@ -43,7 +43,7 @@ def test_a_group(bootstrap, make_topic, fill, protocol):
     async def main():
         read = []
         async with Consumer(**options) as consumer:
-            await consumer.subscribe([name], listener=Told())
+            await consumer.subscribe([name], listener=Listener())
             async for record in consumer:
                 read.append((record.partition, record.offset))
                 if len(read) == 60:
@@ -60,7 +60,7 @@ def test_a_group(bootstrap, make_topic, fill, protocol):
     asyncio.run(main())
 
 
-def test_two_members_share(bootstrap, make_topic, fill):
+def test_two_members_share_the_partitions(bootstrap, make_topic, fill):
     name, group = make_topic(4), fresh_name("g")
     fill(name, 200)
     options = {"bootstrap_servers": bootstrap, "group_id": group, "auto_offset_reset": "earliest", "heartbeat_interval_ms": 100}
@@ -90,7 +90,7 @@ def test_two_members_share(bootstrap, make_topic, fill):
     asyncio.run(main())
 
 
-def test_by_hand(bootstrap, make_topic, fill):
+def test_reads_manually_assigned_partitions(bootstrap, make_topic, fill):
     name = make_topic(1)
     fill(name, 10)
     one = TopicPartition(name, 0)
@@ -134,7 +134,7 @@ def test_by_hand(bootstrap, make_topic, fill):
     asyncio.run(main())
 
 
-def test_a_poll_may_be_cancelled(bootstrap, make_topic, fill):
+def test_poll_works_again_after_cancellation(bootstrap, make_topic, fill):
     name = make_topic(1)
 
     async def main():
@@ -148,7 +148,7 @@ def test_a_poll_may_be_cancelled(bootstrap, make_topic, fill):
     asyncio.run(main())
 
 
-def test_only_one_task_polls_and_only_in_its_loop(bootstrap, make_topic):
+def test_rejects_concurrent_polls_and_other_event_loops(bootstrap, make_topic):
     name = make_topic(1)
     kept = []
 
@@ -171,7 +171,7 @@ def test_only_one_task_polls_and_only_in_its_loop(bootstrap, make_topic):
     asyncio.run(main())
 
 
-def test_no_broker():
+def test_raises_no_brokers_error_when_unreachable():
     async def main():
         async with Consumer("t", bootstrap_servers="127.0.0.1:1", request_timeout_ms=300) as consumer:
             with pytest.raises(errors.NoBrokersError):

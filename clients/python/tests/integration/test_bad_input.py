@@ -1,4 +1,4 @@
-"""What may be wrong around consumers and the admin: a typed error in time, no hang, no thread or socket left."""
+"""Bad servers and misuse raise a typed error in time, without hanging or leaking threads or sockets."""
 
 import asyncio
 import contextlib
@@ -16,7 +16,7 @@ from conftest import wait_for
 from gofka import Admin, Consumer, Producer, RebalanceListener
 from gofka import aio, errors
 
-#: What a call below may take, with what a loaded machine adds.
+#: Short timeouts, with slack for a busy machine.
 SHORT = {
     "request_timeout_ms": 1000,
     "default_api_timeout_ms": 1500,
@@ -27,7 +27,7 @@ LIMIT_S = 30
 
 @pytest.fixture
 def server():
-    """server(answer) -> host:port; `answer` is told what came and answers bytes, or None to hang up."""
+    """server(answer) returns host:port. `answer` maps received bytes to a reply, or to None to hang up."""
     listeners = []
 
     def start(answer):
@@ -45,9 +45,9 @@ def server():
         def talk(connection):
             with connection, contextlib.suppress(OSError):
                 while True:
-                    heard = connection.recv(65536)
-                    said = answer(heard)
-                    if not heard or said is None:
+                    received = connection.recv(65536)
+                    said = answer(received)
+                    if not received or said is None:
                         return
                     connection.sendall(said)
 
@@ -62,7 +62,7 @@ def server():
 
 
 def sockets():
-    """How many sockets this process has open."""
+    """Count this process's open sockets."""
     if sys.platform != "linux":
         return 0
     count = 0
@@ -73,7 +73,7 @@ def sockets():
 
 
 def all_ways(bootstrap, **options):
-    """The same by everything that reads or administers."""
+    """Return the same call for each kind of consumer and admin client."""
     options = {"bootstrap_servers": bootstrap, **SHORT, **options}
 
     def consumer():
@@ -106,47 +106,47 @@ def check(expected, bootstrap, **options):
             attempt()
         assert time.monotonic() - begin < LIMIT_S
     gc.collect()
-    # The other side's ends close when their threads have noticed.
-    wait_for(lambda: sockets() <= before, "that no socket is left")
+    # The server's sockets close once its threads notice the disconnect.
+    wait_for(lambda: sockets() <= before, "all sockets to close")
 
 
-def test_no_broker():
+def test_raises_no_brokers_error_when_unreachable():
     check(errors.NoBrokersError, "127.0.0.1:1")
 
 
-def test_a_name_that_there_is_not():
+def test_raises_for_an_unresolvable_host():
     check(errors.BrokerConnectionError, "no-such-host.invalid:9092")
 
 
-def test_something_else_is_listening(server):
-    check(errors.NotKafkaError, server(lambda heard: b"HTTP/1.1 400 Bad Request\r\n\r\n"))
+def test_raises_not_kafka_error_for_an_http_server(server):
+    check(errors.NotKafkaError, server(lambda received: b"HTTP/1.1 400 Bad Request\r\n\r\n"))
 
 
-def test_it_hangs_up(server):
-    check(errors.BrokerConnectionError, server(lambda heard: None))
+def test_raises_when_the_server_hangs_up(server):
+    check(errors.BrokerConnectionError, server(lambda received: None))
 
 
-def test_it_says_nothing(server):
-    check((errors.ClientTimeoutError, errors.BrokerConnectionError), server(lambda heard: b""))
+def test_raises_when_the_server_never_responds(server):
+    check((errors.ClientTimeoutError, errors.BrokerConnectionError), server(lambda received: b""))
 
 
-def test_tls_to_a_plaintext_port(bootstrap):
+def test_raises_for_tls_on_a_plaintext_port(bootstrap):
     context = ssl.create_default_context()
     check((errors.TlsError, errors.BrokerConnectionError), bootstrap, security_protocol="SSL", ssl_context=context)
 
 
-def test_sasl_where_there_is_none(bootstrap):
+def test_raises_for_sasl_on_a_listener_without_it(bootstrap):
     options = {"sasl_mechanism": "PLAIN", "sasl_plain_username": "u", "sasl_plain_password": "p"}
     check(errors.GofkaError, bootstrap, security_protocol="SASL_PLAINTEXT", **options)
 
 
-def test_a_topic_that_cannot_be(bootstrap):
+def test_raises_for_an_invalid_topic_name(bootstrap):
     with Consumer("a b", bootstrap_servers=bootstrap, **SHORT) as consumer:
         with pytest.raises(errors.InvalidTopicError):
             consumer.poll(LIMIT_S * 1000)
 
 
-def test_a_topic_that_there_is_not(bootstrap):
+def test_missing_topic_has_no_records_or_offsets(bootstrap):
     with Consumer("never", bootstrap_servers=bootstrap, allow_auto_create_topics=False, **SHORT) as consumer:
         assert consumer.poll(100) == {}
         assert consumer.partitions_for_topic("never") is None
@@ -156,7 +156,7 @@ def test_a_topic_that_there_is_not(bootstrap):
             consumer.end_offsets([TopicPartition("never", 0)], timeout_ms=500)
 
 
-def test_callbacks_that_raise(bootstrap, make_topic, fill):
+def test_closes_even_if_the_listener_raises(bootstrap, make_topic, fill):
     name = make_topic(1)
     fill(name, 3)
 
@@ -171,11 +171,11 @@ def test_callbacks_that_raise(bootstrap, make_topic, fill):
     consumer.commit()
     with pytest.raises(RuntimeError, match="at the end"):
         consumer.close()
-    # It has ended all the same.
+    # The consumer has closed anyway.
     assert consumer._shell.closed
 
 
-def test_a_callback_that_wants_to_end_the_program(bootstrap, make_topic, caplog):
+def test_sys_exit_in_a_callback_is_logged(bootstrap, make_topic, caplog):
     with Producer(bootstrap_servers=bootstrap) as producer:
         name = make_topic(1)
         producer.send(name, "one", on_delivery=lambda *_: sys.exit(1)).get(30)
@@ -183,9 +183,9 @@ def test_a_callback_that_wants_to_end_the_program(bootstrap, make_topic, caplog)
     assert "a delivery callback called sys.exit()" in caplog.text
 
 
-@pytest.mark.skipif(not hasattr(os, "fork"), reason="no fork")
+@pytest.mark.skipif(not hasattr(os, "fork"), reason="fork is not available")
 @pytest.mark.filterwarnings("ignore:This process")
-def test_fork_after_start(bootstrap, make_topic, fill):
+def test_forked_child_cannot_use_the_parents_consumer(bootstrap, make_topic, fill):
     name = make_topic(1)
     fill(name, 2)
     with Consumer(name, bootstrap_servers=bootstrap, auto_offset_reset="earliest") as consumer:
@@ -204,9 +204,9 @@ def test_fork_after_start(bootstrap, make_topic, fill):
         assert next(consumer).offset == 1
 
 
-@pytest.mark.skipif(not hasattr(os, "fork"), reason="no fork")
+@pytest.mark.skipif(not hasattr(os, "fork"), reason="fork is not available")
 @pytest.mark.filterwarnings("ignore:This process")
-def test_fork_of_a_process_with_an_event_loop(bootstrap, make_topic, fill):
+def test_forked_child_cannot_use_the_parents_asyncio_clients(bootstrap, make_topic, fill):
     name = make_topic(1)
     fill(name, 2)
 
@@ -233,20 +233,20 @@ def test_fork_of_a_process_with_an_event_loop(bootstrap, make_topic, fill):
                 try:
                     work = in_the_child(consumer, producer)
                     try:
-                        work.send(None)  # It waits for nothing.
+                        work.send(None)  # The coroutine never suspends.
                     except StopIteration as end:
                         code = end.value
                 finally:
                     os._exit(code)
             assert os.WEXITSTATUS(os.waitpid(child, 0)[1]) == 0
-            # The parent goes on with its connections.
+            # The parent's connections still work.
             assert (await consumer.__anext__()).offset == 1
             assert (await producer.send_and_wait(name, b"z")).offset == 3
 
     asyncio.run(main())
 
 
-def test_calls_within_the_clients_own_thread(bootstrap, make_topic):
+def test_rejects_blocking_calls_on_the_clients_own_thread(bootstrap, make_topic):
     name = make_topic(1)
     seen = []
     done = threading.Event()
@@ -268,7 +268,7 @@ def test_calls_within_the_clients_own_thread(bootstrap, make_topic):
     assert seen == [errors.WrongThreadError]
 
 
-def test_an_event_loop_that_has_ended(bootstrap, make_topic):
+def test_closed_consumer_raises_on_a_new_event_loop(bootstrap, make_topic):
     consumers = []
 
     async def first():

@@ -1,4 +1,4 @@
-"""Where reading begins, and in which topics, when the broker is asked for more than offsets and names."""
+"""Starting positions by age, and subscription patterns that the broker matches."""
 
 import time
 
@@ -18,7 +18,7 @@ def values_of(consumer, count, seconds=30):
     return found
 
 
-def test_the_first_record_of_so_long_ago(bootstrap, make_topic):
+def test_by_duration_starts_at_the_first_recent_record(bootstrap, make_topic):
     name = make_topic(1)
     now = int(time.time() * 1000)
     with Producer(bootstrap_servers=bootstrap) as producer:
@@ -32,7 +32,7 @@ def test_the_first_record_of_so_long_ago(bootstrap, make_topic):
             assert values_of(consumer, len(expected))[: len(expected)] == expected
 
 
-def test_nothing_is_as_young_as_that(bootstrap, make_topic):
+def test_by_duration_starts_at_the_end_without_recent_records(bootstrap, make_topic):
     name = make_topic(1)
     with Producer(bootstrap_servers=bootstrap) as producer:
         producer.send(name, b"old", timestamp_ms=int(time.time() * 1000) - 7_200_000).get(30)
@@ -45,7 +45,7 @@ def test_nothing_is_as_young_as_that(bootstrap, make_topic):
             assert values_of(consumer, 1) == [b"new"]
 
 
-def test_the_broker_matches_topics(bootstrap, make_topic, fill):
+def test_broker_matches_the_subscription_pattern(bootstrap, make_topic, fill):
     prefix = fresh_name()
     first, other = make_topic(1, name=f"{prefix}-a1"), make_topic(1, name=f"{prefix}-b1")
     fill(first, 1)
@@ -59,7 +59,7 @@ def test_the_broker_matches_topics(bootstrap, make_topic, fill):
         consumer.subscribe(pattern=SubscriptionPattern(f"{prefix}-a[0-9]+"))
         values_of(consumer, 1)
         assert consumer.assignment() == {TopicPartition(first, 0)}
-        # The whole name has to match, and what comes later is read too.
+        # The pattern must match the whole name, and topics created later are included.
         make_topic(1, name=f"{prefix}-a1-not")
         later = make_topic(1, name=f"{prefix}-a2")
         fill(later, 1)
@@ -67,7 +67,7 @@ def test_the_broker_matches_topics(bootstrap, make_topic, fill):
         assert consumer.assignment() == {TopicPartition(first, 0), TopicPartition(later, 0)}
 
 
-def test_a_pattern_that_is_none(bootstrap, make_topic):
+def test_raises_for_an_invalid_subscription_pattern(bootstrap, make_topic):
     with Consumer(
         bootstrap_servers=bootstrap, group_id=fresh_name(), group_protocol="consumer"
     ) as consumer:

@@ -1,4 +1,4 @@
-"""gofka-py, as people use it."""
+"""The gofka-py command, end to end."""
 
 import json
 import os
@@ -17,7 +17,7 @@ SOURCE = Path(__file__).resolve().parents[2] / "src"
 
 @pytest.fixture
 def command(bootstrap, capfd, monkeypatch):
-    """command(*words, input=b"") -> (exit code, stdout, stderr), within this process."""
+    """command(*words, input=b"") runs in this process and returns (exit code, stdout, stderr)."""
 
     def run(*words, input=None, where=None):
         if input is not None:
@@ -35,7 +35,7 @@ def command(bootstrap, capfd, monkeypatch):
     return run
 
 
-def test_records_go_in_and_come_out(command, make_topic, capfd):
+def test_produces_and_consumes_records(command, make_topic, capfd):
     name = make_topic(2)
     code, _, err = command("produce", name, "-K", ":", "-H", "h=1", "-z", "gzip", "-0", "-", input=b"a:1\nb:-\nc:\xff\n")
     assert code == 0 and "3 records" in err
@@ -53,7 +53,7 @@ def test_records_go_in_and_come_out(command, make_topic, capfd):
     assert command("consume", make_topic(), "-e")[:2] == (0, "")
 
 
-def test_lines_as_windows_and_editors_save_them(command, make_topic):
+def test_handles_crlf_and_byte_order_marks(command, make_topic):
     name = make_topic()
     assert command("produce", name, "-q", input="\ufeffköln\r\n\r\nlast".encode())[0] == 0
     assert command("consume", name, "-e", "-q")[1] == "köln\n\nlast\n"
@@ -61,17 +61,17 @@ def test_lines_as_windows_and_editors_save_them(command, make_topic):
     assert code == 2 and "UTF-16" in err
 
 
-def test_what_cannot_be_read_is_said_at_once(command, make_topic, admin):
-    name, missing = make_topic(2), fresh_name("mispelt")
+def test_consume_fails_fast_on_a_bad_topic_partition_or_offset(command, make_topic, admin):
+    name, missing = make_topic(2), fresh_name("misspelled")
     code, _, err = command("consume", name, "-o", "5")
     assert code == 2 and "-p" in err
-    assert "no 7" in command("consume", name, "-p", "7", "-e")[2]
+    assert "partition 7 does not exist" in command("consume", name, "-p", "7", "-e")[2]
     code, _, err = command("consume", missing, "-e")
-    assert code == 1 and f"there is no topic {missing}" in err
+    assert code == 1 and f"topic {missing} does not exist" in err
     assert missing not in admin.list_topics()
 
 
-def test_files_and_fixed_keys(command, make_topic, tmp_path):
+def test_produces_from_files_with_a_fixed_key(command, make_topic, tmp_path):
     name = make_topic(2)
     (tmp_path / "lines").write_bytes(b"x\ny")
     assert command("produce", name, str(tmp_path / "lines"), "-k", "same", "-p", "1", "-q")[0] == 0
@@ -80,7 +80,7 @@ def test_files_and_fixed_keys(command, make_topic, tmp_path):
     assert command("produce", name, str(tmp_path / "none"))[0] == 1
 
 
-def test_topics(command):
+def test_manages_topics(command):
     name = fresh_name()
     assert command("topics", "create", name, "-p", "2", "-r", "1", "-s", "retention.ms=1000")[1] == f"created {name}\n"
     assert f"{name}" in command("topics", "list", "--all")[1]
@@ -96,7 +96,7 @@ def test_topics(command):
     assert code == 1 and "INVALID_TOPIC" in err
 
 
-def test_groups(command, make_topic, fill):
+def test_lists_describes_and_resets_groups(command, make_topic, fill):
     name, group = make_topic(1), fresh_name("g")
     fill(name, 10)
     command("consume", name, "-g", group, "-c", "4")
@@ -110,7 +110,7 @@ def test_groups(command, make_topic, fill):
     assert "Dead" in command("groups", "describe", group)[1]
 
 
-def test_perf(command, make_topic):
+def test_perf_reports_throughput_and_latency(command, make_topic):
     name = make_topic(2)
     code, out, err = command("perf", "produce", name, "-n", "2500", "-s", "10", "-J")
     assert code == 0 and json.loads(out)["records"] == 2500 and "100%" in err
@@ -118,9 +118,9 @@ def test_perf(command, make_topic):
     assert "p99_ms" in command("perf", "latency", name, "-n", "5")[1]
 
 
-def test_what_is_wrong_is_said(command):
+def test_reports_errors_with_the_right_exit_code(command):
     code, out, err = command("topics", "list", "-X", "default_api_timeout_ms=300", where="127.0.0.1:1")
-    assert (code, out) == (1, "") and err.startswith("gofka-py: no broker of 127.0.0.1:1")
+    assert (code, out) == (1, "") and err.startswith("gofka-py: no broker is reachable at 127.0.0.1:1")
     assert command("topics", "list", "-X", "cliend_id=x")[0] == 2
     assert command("topics", "list", "-X", "client_id")[0] == 2
     assert command("topics", "create", "t", "-s", "x")[0] == 2
@@ -129,7 +129,7 @@ def test_what_is_wrong_is_said(command):
     assert command("--version")[1].startswith("gofka ")
 
 
-def test_sigterm_ends_it_in_order(bootstrap, make_topic, fill, admin):
+def test_sigterm_stops_consume_cleanly(bootstrap, make_topic, fill, admin):
     name, group = make_topic(1), fresh_name("g")
     fill(name, 3)
     process = subprocess.Popen(

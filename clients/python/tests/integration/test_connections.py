@@ -1,4 +1,4 @@
-"""Bad addresses, TLS, and what is no broker: a typed error in time, no hang, nothing left behind."""
+"""Bad addresses, TLS, and servers that aren't brokers. Failures must be typed, timely and leak-free."""
 
 import asyncio
 import os
@@ -16,7 +16,7 @@ from gofka import Producer, aio
 
 
 class Server:
-    """Answers each connection by a function, in a thread of its own."""
+    """A server that handles each connection with a function, on a separate thread."""
 
     def __init__(self, serve, family=socket.AF_INET, host="127.0.0.1"):
         self.listener = socket.create_server((host, 0), family=family)
@@ -80,7 +80,7 @@ def pump(source, target):
 
 
 def forward_to(port, wrap=None):
-    """A server's function: passes everything on to the broker, perhaps with TLS taken off."""
+    """Return a handler that forwards to the broker, optionally terminating TLS."""
 
     def serve(connection):
         try:
@@ -96,7 +96,7 @@ def forward_to(port, wrap=None):
 
 
 def try_both(bootstrap, expected, match=None, within_s=15, **options):
-    """The blocking and the asyncio producer raise the same."""
+    """Assert that the blocking and asyncio producers raise the same error."""
     options = {"max_block_ms": 1_500, "socket_connection_setup_timeout_ms": 1_000, **options}
     descriptors = len(os.listdir("/proc/self/fd")) if os.path.isdir("/proc/self/fd") else None
 
@@ -117,20 +117,20 @@ def try_both(bootstrap, expected, match=None, within_s=15, **options):
         deadline = time.monotonic() + 5
         while len(os.listdir("/proc/self/fd")) > descriptors + 4 and time.monotonic() < deadline:
             time.sleep(0.01)
-        # Each server's own end may still be open; ours may not.
+        # The server's sockets may still be open, but the client's must be closed.
 
 
-def test_no_broker():
+def test_raises_no_brokers_error_when_unreachable():
     with socket.create_server(("127.0.0.1", 0)) as taken:
         port = taken.getsockname()[1]
     try_both(f"127.0.0.1:{port}", errors.NoBrokersError, f"127.0.0.1:{port}")
 
 
-def test_a_name_that_does_not_exist():
+def test_raises_for_an_unresolvable_host():
     try_both("no-such-host.invalid:9092", errors.GofkaError, "no-such-host.invalid")
 
 
-def test_http(serve):
+def test_raises_not_kafka_error_for_an_http_server(serve):
     def answer(connection):
         connection.recv(1000)
         connection.sendall(b"HTTP/1.1 400 Bad Request\r\nContent-Length: 0\r\n\r\n")
@@ -139,12 +139,12 @@ def test_http(serve):
     try_both(f"127.0.0.1:{server.port}", errors.NotKafkaError, "HTTP")
 
 
-def test_something_that_says_nothing(serve):
+def test_raises_when_the_server_never_responds(serve):
     server = serve(lambda connection: time.sleep(5))
     try_both(f"127.0.0.1:{server.port}", (errors.BrokerConnectionError, errors.ClientTimeoutError))
 
 
-def test_something_that_says_nonsense(serve):
+def test_raises_not_kafka_error_for_a_garbage_response(serve):
     def answer(connection):
         connection.recv(1000)
         connection.sendall(bytes(range(256)))
@@ -153,7 +153,7 @@ def test_something_that_says_nonsense(serve):
     try_both(f"127.0.0.1:{server.port}", errors.NotKafkaError)
 
 
-def test_something_that_hangs_up(serve):
+def test_suggests_tls_when_the_server_hangs_up(serve):
     def answer(connection):
         connection.recv(1000)
         connection.shutdown(socket.SHUT_RDWR)
@@ -162,7 +162,7 @@ def test_something_that_hangs_up(serve):
     try_both(f"127.0.0.1:{server.port}", errors.NotKafkaError, "TLS")
 
 
-def test_tls_to_a_plaintext_port(bootstrap):
+def test_raises_tls_error_on_a_plaintext_port(bootstrap):
     try_both(bootstrap, errors.TlsError, security_protocol="SSL")
 
 
@@ -173,7 +173,7 @@ def certificates(tmp_path_factory):
 
 @pytest.fixture
 def tls_front(serve, make_broker, certificates):
-    """make(mutual=False, names=...) -> port of a TLS listener before a broker of its own."""
+    """make(mutual=False, names=...) starts a broker behind a TLS listener and returns the port."""
 
     def make(mutual=False, names="DNS:localhost,IP:127.0.0.1"):
         files = certificates.make("server", names)
@@ -206,25 +206,25 @@ def send_both(bootstrap, **options):
     asyncio.run(main())
 
 
-def test_tls(tls_front, certificates):
+def test_connects_over_tls_only_with_a_trusted_certificate(tls_front, certificates):
     port = tls_front()
     ca = certificates.path("ca.pem")
     send_both(f"localhost:{port}", security_protocol="SSL", ssl_cafile=ca)
     context = ssl.create_default_context(cafile=ca)
     send_both(f"localhost:{port}", security_protocol="SSL", ssl_context=context)
-    # An authority that nobody knows, and no TLS at all.
+    # An untrusted authority, then no TLS at all.
     try_both(f"localhost:{port}", errors.TlsError, "CERTIFICATE_VERIFY", security_protocol="SSL")
     try_both(f"localhost:{port}", errors.NotKafkaError, "TLS")
 
 
-def test_tls_of_another_name(tls_front, certificates):
+def test_rejects_a_certificate_for_another_host(tls_front, certificates):
     port = tls_front(names="DNS:elsewhere")
     options = {"security_protocol": "SSL", "ssl_cafile": certificates.path("ca.pem")}
     try_both(f"localhost:{port}", errors.TlsError, "[Hh]ostname mismatch", **options)
     send_both(f"localhost:{port}", ssl_check_hostname=False, **options)
 
 
-def test_mutual_tls(tls_front, certificates):
+def test_mutual_tls_requires_a_client_certificate(tls_front, certificates):
     port = tls_front(mutual=True)
     own, key = certificates.make("client")
     options = {"security_protocol": "SSL", "ssl_cafile": certificates.path("ca.pem")}
@@ -236,9 +236,9 @@ def test_mutual_tls(tls_front, certificates):
             producer.send("t", b"x").get(10)
 
 
-def test_ipv6(serve, make_broker):
+def test_connects_over_ipv6(serve, make_broker):
     if not socket.has_ipv6:
-        pytest.skip("no IPv6 here")
+        pytest.skip("IPv6 is not available")
     held = {}
     try:
         front = serve(
@@ -247,7 +247,7 @@ def test_ipv6(serve, make_broker):
             host="::1",
         )
     except OSError:
-        pytest.skip("no IPv6 here")
+        pytest.skip("IPv6 is not available")
     broker = make_broker({"advertised.listeners": f"PLAINTEXT://[::1]:{front.port}"})
     held["port"] = broker.port
     send_both(f"[::1]:{front.port}")

@@ -1,4 +1,4 @@
-"""The blocking consumer by hand and in the open: positions, offsets, pauses, iteration, what is bounded."""
+"""The blocking consumer without group membership: positions, offsets, pausing, iteration and limits."""
 
 import json
 import threading
@@ -13,7 +13,9 @@ from gofka import errors
 
 @pytest.fixture
 def read(bootstrap):
-    """read(*topics, **options): a consumer from the start that the test's end closes."""
+    """read(*topics, **options) returns a consumer that starts at the earliest offset and closes after the
+    test.
+    """
     made = []
 
     def make(*topics, **options):
@@ -27,17 +29,17 @@ def read(bootstrap):
 
 
 def some(consumer, count, seconds=30):
-    """So many records, by polls."""
+    """Poll until at least `count` records have arrived."""
     found = []
     deadline = time.monotonic() + seconds
     while len(found) < count:
-        assert time.monotonic() < deadline, f"{len(found)} of {count} records came"
+        assert time.monotonic() < deadline, f"received only {len(found)} of {count} records"
         for records in consumer.poll(500).values():
             found.extend(records)
     return found
 
 
-def test_by_hand(read, make_topic, fill):
+def test_reads_manually_assigned_partitions(read, make_topic, fill):
     name = make_topic(2)
     fill(name, 5, partition=1)
     one = TopicPartition(name, 1)
@@ -71,7 +73,7 @@ def test_by_hand(read, make_topic, fill):
         consumer.assign([one])
 
 
-def test_offsets_of_edges_and_times(read, make_topic, bootstrap):
+def test_looks_up_beginning_end_and_timestamp_offsets(read, make_topic, bootstrap):
     from gofka import Producer
 
     name = make_topic(1)
@@ -91,7 +93,7 @@ def test_offsets_of_edges_and_times(read, make_topic, bootstrap):
     assert name in consumer.topics()
 
 
-def test_pause_and_resume(read, make_topic, fill):
+def test_paused_partitions_return_nothing_until_resumed(read, make_topic, fill):
     name = make_topic(2)
     fill(name, 10, partition=0)
     fill(name, 10, partition=1)
@@ -106,7 +108,7 @@ def test_pause_and_resume(read, make_topic, fill):
     assert {r.partition for r in some(consumer, 10)} == {0}
 
 
-def test_max_records_and_fair_turns(read, make_topic, fill):
+def test_poll_honors_max_records_and_rotates_partitions(read, make_topic, fill):
     name = make_topic(3)
     for partition in range(3):
         fill(name, 40, partition=partition)
@@ -124,7 +126,7 @@ def test_max_records_and_fair_turns(read, make_topic, fill):
         consumer.poll(0, max_records=0)
 
 
-def test_iteration_goes_on_where_it_stopped(read, make_topic, fill):
+def test_iteration_resumes_where_it_stopped(read, make_topic, fill):
     name = make_topic(1)
     fill(name, 30)
     one = TopicPartition(name, 0)
@@ -145,7 +147,7 @@ def test_iteration_goes_on_where_it_stopped(read, make_topic, fill):
     assert consumer.metrics()["records_consumed"] == 10 + 1 + 15
 
 
-def test_iterations_and_polls_may_take_turns(read, make_topic, fill):
+def test_iteration_and_poll_can_be_mixed(read, make_topic, fill):
     name = make_topic()
     fill(name, 12)
     consumer = read(name, consumer_timeout_ms=10_000)
@@ -156,7 +158,7 @@ def test_iterations_and_polls_may_take_turns(read, make_topic, fill):
     assert [r.offset for r in records] == list(range(7))
 
 
-def test_wakeup_from_another_thread(read, make_topic):
+def test_wakeup_from_another_thread_interrupts_the_poll(read, make_topic):
     consumer = read(make_topic(1))
     threading.Timer(0.2, consumer.wakeup).start()
     assert list(consumer) == []
@@ -166,7 +168,7 @@ def test_wakeup_from_another_thread(read, make_topic):
     assert time.monotonic() - begin < 20
 
 
-def test_only_one_thread_polls(read, make_topic):
+def test_rejects_concurrent_polls(read, make_topic):
     consumer = read(make_topic(1))
     failures = []
 
@@ -198,7 +200,7 @@ def test_subscription_without_a_group_reads_all_partitions(read, make_topic, fil
         consumer.group_metadata()
 
 
-def test_pattern(read, admin, fill):
+def test_pattern_subscribes_to_matching_topics(read, admin, fill):
     stem = fresh_name("p")
     admin.create_topics([f"{stem}-a", f"{stem}-b", f"x{stem}-c"])
     fill(f"{stem}-a", 1)
@@ -216,7 +218,7 @@ def test_pattern(read, admin, fill):
     admin.delete_topics([f"{stem}-a", f"{stem}-b", f"x{stem}-c", f"{stem}-later"])
 
 
-def test_topic_that_comes_later(read, admin, fill):
+def test_reads_a_topic_created_after_subscribing(read, admin, fill):
     name = fresh_name()
     consumer = read(name, allow_auto_create_topics=False)
     assert consumer.poll(300) == {}
@@ -226,7 +228,7 @@ def test_topic_that_comes_later(read, admin, fill):
     admin.delete_topics([name])
 
 
-def test_latest_none_and_out_of_range(read, make_topic, fill, admin):
+def test_applies_auto_offset_reset_policies(read, make_topic, fill, admin):
     name = make_topic(1)
     one = TopicPartition(name, 0)
     fill(name, 5)
@@ -249,7 +251,7 @@ def test_latest_none_and_out_of_range(read, make_topic, fill, admin):
     assert [r.offset for r in some(earliest, 1)] == [4]
 
 
-def test_deserializers_and_what_they_raise(read, make_topic, bootstrap):
+def test_deserializer_errors_name_the_record(read, make_topic, bootstrap):
     from gofka import Producer
 
     name = make_topic(1)
@@ -280,7 +282,7 @@ def test_deserializers_and_what_they_raise(read, make_topic, bootstrap):
     assert some(upper, 5)[2].value == b"NOT JSON"
 
 
-def test_what_is_fetched_ahead_is_bounded(read, make_topic, bootstrap):
+def test_prefetching_is_bounded(read, make_topic, bootstrap):
     from gofka import Producer
 
     name = make_topic(2)
@@ -295,12 +297,13 @@ def test_what_is_fetched_ahead_is_bounded(read, make_topic, bootstrap):
     got = 0
     while got < 2000:
         got += sum(map(len, consumer.poll(5000).values()))
-        # Twice, because a fetch begins while there is any room, and one batch comes whatever its size.
+        # Allow twice the limit: a fetch starts whenever there's any room, and always returns at least one
+        # batch.
         assert consumer.metrics()["bytes_buffered"] <= 200_000
     assert got == 2000
 
 
-def test_commits_by_hand_without_membership(read, make_topic, fill, bootstrap):
+def test_commits_with_a_manual_assignment(read, make_topic, fill, bootstrap):
     name, group = make_topic(1), fresh_name("g")
     one = TopicPartition(name, 0)
     fill(name, 10)
@@ -313,10 +316,10 @@ def test_commits_by_hand_without_membership(read, make_topic, fill, bootstrap):
     consumer.commit({one: OffsetAndMetadata(4, "note")})
     assert consumer.committed(one, metadata=True)[:2] == (4, "note")
     done = threading.Event()
-    told = []
-    consumer.commit_async({one: 5}, lambda *answer: (told.append(answer), done.set()))
+    results = []
+    consumer.commit_async({one: 5}, lambda *answer: (results.append(answer), done.set()))
     assert done.wait(30)
-    assert told[0][0] == {one: OffsetAndMetadata(5)} and told[0][1] is None
+    assert results[0][0] == {one: OffsetAndMetadata(5)} and results[0][1] is None
     with pytest.raises(errors.ConfigurationError):
         consumer.commit({one: -1})
     again = read(group_id=group)
@@ -325,7 +328,7 @@ def test_commits_by_hand_without_membership(read, make_topic, fill, bootstrap):
     assert consumer.group_metadata().group_id == group
 
 
-def test_closed_and_forgotten(bootstrap, make_topic):
+def test_closed_consumer_rejects_calls(bootstrap, make_topic):
     consumer = Consumer(make_topic(1), bootstrap_servers=bootstrap)
     consumer.poll(10)
     consumer.close()
@@ -344,10 +347,10 @@ def test_closed_and_forgotten(bootstrap, make_topic):
     forgotten.poll(10)
     thread = forgotten._shell._thread
     del forgotten
-    wait_for(lambda: not thread.is_alive(), "the end of the thread")
+    wait_for(lambda: not thread.is_alive(), "the thread to exit")
 
 
-def test_options_that_cannot_be():
+def test_rejects_invalid_options():
     for options in (
         {"auto_offset_reset": "soon"},
         {"group_protocol": "best"},
@@ -367,14 +370,14 @@ def test_options_that_cannot_be():
         Consumer("")
 
 
-def test_metrics_and_their_hook(read, make_topic, fill):
+def test_reports_metrics_to_the_hook(read, make_topic, fill):
     name = make_topic(1)
     fill(name, 5)
-    told = []
-    consumer = read(name, metrics_hook=told.append, metrics_interval_ms=20)
+    results = []
+    consumer = read(name, metrics_hook=results.append, metrics_interval_ms=20)
     assert len(some(consumer, 5)) == 5
     key = f"lag.{name}-0"
-    wait_for(lambda: told and told[-1].get(key) == 0 and told[-1]["records_consumed"] == 5)
+    wait_for(lambda: results and results[-1].get(key) == 0 and results[-1]["records_consumed"] == 5)
     found = consumer.metrics()
     assert found[key] == 0 and found["fetches"] >= 1 and found["bytes_fetched"] > 0
     assert found["assigned_partitions"] == 1 and found["rebalances"] == 1

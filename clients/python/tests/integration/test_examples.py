@@ -1,4 +1,4 @@
-"""Every example runs as it is, and leaves no warning."""
+"""Every example, and every program in the docs, runs unchanged and without warnings."""
 
 import os
 import signal
@@ -16,7 +16,7 @@ EXAMPLES = sorted(each.stem for each in (CLIENT / "examples").glob("*.py"))
 
 
 @pytest.mark.parametrize("name", [each for each in EXAMPLES if each != "simple_consumer"])
-def test_example(bootstrap, name):
+def test_example_runs_without_warnings(bootstrap, name):
     def run(name):
         done = subprocess.run(
             [sys.executable, "-X", "dev", "-W", "error", str(CLIENT / "examples" / f"{name}.py")],
@@ -26,7 +26,7 @@ def test_example(bootstrap, name):
             timeout=120,
         )
         assert done.returncode == 0, done.stdout + done.stderr
-        # In its development mode asyncio says when the machine is slow, which is not the example's fault.
+        # In development mode, asyncio warns about slow callbacks, which a busy machine can cause.
         lines = [line for line in done.stderr.splitlines() if not line.startswith("Executing <")]
         assert not lines, done.stderr
         return done.stdout
@@ -36,15 +36,15 @@ def test_example(bootstrap, name):
         assert "records" in run("simple_consumer")
 
 
-def readme_programs():
-    text = (CLIENT / "README.md").read_text()
+def documented_programs():
+    text = (CLIENT / "README.md").read_text() + (CLIENT.parents[1] / "docs/python/guide.md").read_text()
     return [part.split("```")[0] for part in text.split("```python\n")[1:]]
 
 
-def test_a_container_that_is_stopped_commits_what_it_has_handled(bootstrap, make_topic, fill):
+def test_sigterm_example_commits_the_handled_records(bootstrap, make_topic, fill):
     topic, group = make_topic(1), fresh_name("workers")
     fill(topic, 20_000)
-    program = readme_programs()[2].replace("localhost:9092", bootstrap).replace("greetings", topic).replace("workers", group)
+    program = documented_programs()[2].replace("localhost:9092", bootstrap).replace("greetings", topic).replace("workers", group)
     worker = subprocess.Popen(
         [sys.executable, "-c", program],
         env={**os.environ, "PYTHONPATH": str(CLIENT / "src")},
@@ -61,8 +61,8 @@ def test_a_container_that_is_stopped_commits_what_it_has_handled(bootstrap, make
         assert consumer.committed(TopicPartition(topic, 0)) == len(handled)
 
 
-def test_the_readmes_programs(bootstrap, make_topic):
-    blocking, with_asyncio, _ = readme_programs()
+def test_documented_programs_run(bootstrap, make_topic):
+    blocking, with_asyncio, _ = documented_programs()
     for program in (blocking, with_asyncio):
         program = program.replace("localhost:9092", bootstrap).replace("greetings", make_topic())
         done = subprocess.run(

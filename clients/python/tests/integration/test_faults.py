@@ -1,4 +1,4 @@
-"""Networks that cut, delay and split: nothing acknowledged is lost, and nothing is there twice."""
+"""Acknowledged records are neither lost nor duplicated when connections are cut, delayed or fragmented."""
 
 import asyncio
 import time
@@ -16,7 +16,7 @@ PARTITIONS = 3
 
 @pytest.fixture
 def behind_proxy(make_broker):
-    """make(**faults) -> a proxy before a broker of its own, and the broker."""
+    """make(**faults) starts a broker behind a proxy and returns (proxy, broker)."""
     proxies = []
 
     def make(**faults):
@@ -36,7 +36,7 @@ def behind_proxy(make_broker):
 
 
 def read_all(proxy, topic):
-    """By partition, the values as numbers, in order of offsets."""
+    """Return each partition's values as numbers, in offset order."""
     found = {partition: [] for partition in range(PARTITIONS)}
     with Consumer(bootstrap_servers=proxy.bootstrap, auto_offset_reset="earliest") as consumer:
         consumer.assign([TopicPartition(topic, partition) for partition in found])
@@ -52,18 +52,18 @@ def read_all(proxy, topic):
 def check_once_and_in_order(found, count):
     flat = sorted(number for numbers in found.values() for number in numbers)
     missing = sorted(set(range(count)) - set(flat))
-    assert not missing, f"{len(missing)} are lost, the first is {missing[0]}"
-    assert len(flat) == count, f"{len(flat) - count} are there twice"
+    assert not missing, f"{len(missing)} records are missing, starting with {missing[0]}"
+    assert len(flat) == count, f"{len(flat) - count} records are duplicated"
     for numbers in found.values():
         assert numbers == sorted(numbers), "a partition is out of order"
 
 
-# A connection that is ended in the middle of whatever passes, again and again.
+# Short connection lifetimes, so that connections keep being cut mid-message.
 def short_lives(random):
     return int(random.expovariate(1 / 11_000)) + 200
 
 
-def test_nothing_is_lost_and_nothing_is_twice_through_cuts(behind_proxy):
+def test_connection_cuts_cause_no_loss_or_duplicates(behind_proxy):
     proxy, _ = behind_proxy(seed=7, lives=short_lives, split=700)
     proxy.cuts_max = CUTS
     topic = fresh_name("cuts")
@@ -92,7 +92,7 @@ def test_nothing_is_lost_and_nothing_is_twice_through_cuts(behind_proxy):
     assert {(p, i) for p, numbers in found.items() for i in range(len(numbers))} == acked
 
 
-def test_asyncio_through_cuts_delays_and_pieces(behind_proxy):
+def test_asyncio_survives_cuts_delays_and_fragments(behind_proxy):
     count = 2_000
     proxy, _ = behind_proxy(seed=8, lives=short_lives, delay_s=0.003, split=300)
     proxy.cuts_max = 20
@@ -114,7 +114,7 @@ def test_asyncio_through_cuts_delays_and_pieces(behind_proxy):
     check_once_and_in_order(read_all(proxy, topic), count)
 
 
-def test_a_broker_that_goes_away_and_comes_back(behind_proxy):
+def test_delivers_after_a_network_outage(behind_proxy):
     proxy, broker = behind_proxy()
     topic = fresh_name("away")
     with Producer(bootstrap_servers=proxy.bootstrap) as producer:
@@ -129,7 +129,7 @@ def test_a_broker_that_goes_away_and_comes_back(behind_proxy):
     check_once_and_in_order(read_all(proxy, topic), 100)
 
 
-def test_a_broker_that_is_restarted(behind_proxy):
+def test_delivers_after_a_broker_restart(behind_proxy):
     proxy, broker = behind_proxy()
     topic = fresh_name("restart")
     with Producer(bootstrap_servers=proxy.bootstrap) as producer:

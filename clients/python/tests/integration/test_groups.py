@@ -1,4 +1,6 @@
-"""Groups: members come, go, fall silent and are thrown out; nothing is read twice by order, nothing is lost."""
+"""Groups whose members join, leave, stall or are removed. No record is lost, or repeated by a clean
+rebalance.
+"""
 
 import threading
 import time
@@ -18,7 +20,7 @@ WAYS = [
 ]
 
 
-class Told(RebalanceListener):
+class Listener(RebalanceListener):
     def __init__(self):
         self.calls = []
         self.owned = set()
@@ -37,14 +39,14 @@ class Told(RebalanceListener):
 
 
 class Member:
-    """A consumer in a thread of its own."""
+    """A consumer running on its own thread."""
 
     def __init__(self, bootstrap, group, topics, way, **options):
         protocol, assignor = way
         if assignor is not None:
             options.setdefault("partition_assignment_strategy", [assignor])
         options.setdefault("heartbeat_interval_ms", 100)
-        self.told = Told()
+        self.listener = Listener()
         self.records = []
         self.errors = []
         self.is_stopping = False
@@ -55,7 +57,7 @@ class Member:
             auto_offset_reset="earliest",
             **options,
         )
-        self.consumer.subscribe(topics, listener=self.told)
+        self.consumer.subscribe(topics, listener=self.listener)
         self.thread = threading.Thread(target=self.run)
         self.thread.start()
 
@@ -89,23 +91,23 @@ def member(bootstrap):
 
 
 def shared_out(members, count):
-    """Every partition has one owner, nobody has more than one more than others."""
-    sizes = sorted(len(each.told.owned) for each in members)
-    owned = set().union(*(each.told.owned for each in members))
+    """Return True if every partition has one owner and the shares differ by at most one."""
+    sizes = sorted(len(each.listener.owned) for each in members)
+    owned = set().union(*(each.listener.owned for each in members))
     return sum(sizes) == count == len(owned) and sizes[-1] - sizes[0] <= 1
 
 
 @pytest.mark.parametrize("way", WAYS, ids=lambda way: way[1] or way[0])
-def test_members_come_and_go(member, make_topic, fill, way):
+def test_rebalances_as_members_join_and_leave(member, make_topic, fill, way):
     name, group = make_topic(6), fresh_name("g")
     fill(name, 300)
     first = member(group, [name], way)
-    wait_for(lambda: len(first.told.owned) == 6, "all partitions")
+    wait_for(lambda: len(first.listener.owned) == 6, "all partitions")
     second, third = member(group, [name], way), member(group, [name], way)
-    wait_for(lambda: shared_out([first, second, third], 6), "an even share of three")
+    wait_for(lambda: shared_out([first, second, third], 6), "an even split between three members")
     fill(name, 300, first=300)
     second.stop()
-    wait_for(lambda: shared_out([first, third], 6), "an even share of two")
+    wait_for(lambda: shared_out([first, third], 6), "an even split between two members")
     fill(name, 300, first=600)
     members = [first, second, third]
     wait_for(lambda: sum(len(each.records) for each in members) >= 900, "all records")
@@ -114,55 +116,55 @@ def test_members_come_and_go(member, make_topic, fill, way):
         assert not each.errors
     read = [record for each in members for record in each.records]
     assert len(read) == len(set(read)) == 900
-    assert not any(kind == "lost" for each in members for kind, _ in each.told.calls)
+    assert not any(kind == "lost" for each in members for kind, _ in each.listener.calls)
 
 
-def test_cooperative_members_keep_what_they_own(member, make_topic):
+def test_cooperative_members_keep_their_partitions(member, make_topic):
     name, group = make_topic(6), fresh_name("g")
     way = ("classic", "cooperative-sticky")
     first = member(group, [name], way)
-    wait_for(lambda: len(first.told.owned) == 6)
+    wait_for(lambda: len(first.listener.owned) == 6)
     second = member(group, [name], way)
     wait_for(lambda: shared_out([first, second], 6))
-    revoked = [tps for kind, tps in first.told.calls if kind == "revoked"]
+    revoked = [tps for kind, tps in first.listener.calls if kind == "revoked"]
     assert [len(each) for each in revoked] == [3]
 
 
 @pytest.mark.parametrize("way", WAYS[3:], ids=lambda way: way[1] or way[0])
-def test_subscription_changes(member, make_topic, fill, way):
+def test_rebalances_when_the_subscription_changes(member, make_topic, fill, way):
     one, two, group = make_topic(2), make_topic(3), fresh_name("g")
     reader = member(group, [one], way)
-    wait_for(lambda: len(reader.told.owned) == 2)
-    reader.consumer.subscribe([two], listener=reader.told)
-    wait_for(lambda: reader.told.owned == {TopicPartition(two, p) for p in range(3)})
+    wait_for(lambda: len(reader.listener.owned) == 2)
+    reader.consumer.subscribe([two], listener=reader.listener)
+    wait_for(lambda: reader.listener.owned == {TopicPartition(two, p) for p in range(3)})
 
 
-def test_the_leader_sees_new_partitions(member, make_topic, admin):
+def test_leader_rebalances_when_partitions_are_added(member, make_topic, admin):
     name, group = make_topic(1), fresh_name("g")
     reader = member(group, [name], WAYS[0], metadata_max_age_ms=300)
-    wait_for(lambda: len(reader.told.owned) == 1)
+    wait_for(lambda: len(reader.listener.owned) == 1)
     admin.create_partitions({name: 3})
-    wait_for(lambda: len(reader.told.owned) == 3)
+    wait_for(lambda: len(reader.listener.owned) == 3)
 
 
 @pytest.mark.parametrize("way", [WAYS[0], WAYS[4]], ids=lambda way: way[1] or way[0])
-def test_a_static_member_comes_back_to_what_it_had(member, make_topic, way):
+def test_static_member_gets_its_partitions_back(member, make_topic, way):
     name, group = make_topic(4), fresh_name("g")
     other = member(group, [name], way, group_instance_id="a")
     away = member(group, [name], way, group_instance_id="b")
     wait_for(lambda: shared_out([other, away], 4))
-    had, calls = set(away.told.owned), len(other.told.calls)
+    had, calls = set(away.listener.owned), len(other.listener.calls)
     away.stop()
     back = member(group, [name], way, group_instance_id="b")
-    wait_for(lambda: back.told.owned == had)
-    assert len(other.told.calls) == calls
+    wait_for(lambda: back.listener.owned == had)
+    assert len(other.listener.calls) == calls
 
 
 @pytest.mark.parametrize("way", [WAYS[0], WAYS[4]], ids=lambda way: way[1] or way[0])
-def test_who_does_not_poll_is_out_until_it_does(bootstrap, member, make_topic, fill, way):
+def test_member_that_stops_polling_leaves_until_it_polls_again(bootstrap, member, make_topic, fill, way):
     name, group = make_topic(2), fresh_name("g")
     fill(name, 10)
-    told = Told()
+    listener = Listener()
     options = {} if way[1] is None else {"partition_assignment_strategy": [way[1]]}
     with Consumer(
         bootstrap_servers=bootstrap,
@@ -174,19 +176,19 @@ def test_who_does_not_poll_is_out_until_it_does(bootstrap, member, make_topic, f
         enable_auto_commit=False,
         **options,
     ) as silent:
-        silent.subscribe([name], listener=told)
-        wait_for(lambda: silent.poll(50) is not None and len(told.owned) == 2)
-        # Another one gets everything meanwhile.
+        silent.subscribe([name], listener=listener)
+        wait_for(lambda: silent.poll(50) is not None and len(listener.owned) == 2)
+        # Another member gets all partitions in the meantime.
         active = member(group, [name], way)
-        wait_for(lambda: len(active.told.owned) == 2, "that the silent one is out")
+        wait_for(lambda: len(active.listener.owned) == 2, "the idle member to be removed")
         with pytest.raises(errors.CommitFailedError):
             silent.commit({TopicPartition(name, 0): 1})
-        wait_for(lambda: silent.poll(50) is not None and ("lost" in [k for k, _ in told.calls]))
-        wait_for(lambda: silent.poll(50) is not None and len(told.owned) == 1, "that it is back")
+        wait_for(lambda: silent.poll(50) is not None and ("lost" in [k for k, _ in listener.calls]))
+        wait_for(lambda: silent.poll(50) is not None and len(listener.owned) == 1, "the idle member to rejoin")
 
 
 @pytest.mark.parametrize("way", [WAYS[0], WAYS[4]], ids=lambda way: way[1] or way[0])
-def test_offsets_are_committed_by_themselves(bootstrap, admin, make_topic, fill, way):
+def test_commits_offsets_automatically(bootstrap, admin, make_topic, fill, way):
     name, group = make_topic(1), fresh_name("g")
     fill(name, 10)
     one = TopicPartition(name, 0)
@@ -201,7 +203,7 @@ def test_offsets_are_committed_by_themselves(bootstrap, admin, make_topic, fill,
         for record in consumer:
             if record.offset == 6:
                 break
-        # What is being worked on is not committed; the next poll says that it is done.
+        # Records in progress aren't committed until the next poll.
         time.sleep(0.2)
         assert getattr(admin.list_group_offsets(group).get(one), "offset", 0) < 7
         wait_for(
@@ -209,7 +211,7 @@ def test_offsets_are_committed_by_themselves(bootstrap, admin, make_topic, fill,
             and getattr(admin.list_group_offsets(group).get(one), "offset", 0) >= 7
         )
         position = consumer.position(one)
-    # And when it is closed.
+    # Closing commits too.
     assert admin.list_group_offsets(group)[one].offset == position
     with Consumer(name, **options) as consumer:
         assert consumer.position(one) if consumer.assignment() else True
@@ -217,7 +219,7 @@ def test_offsets_are_committed_by_themselves(bootstrap, admin, make_topic, fill,
         assert consumer.position(one) >= position
 
 
-def test_listeners_may_use_the_consumer_and_may_raise(bootstrap, make_topic, fill):
+def test_listeners_can_use_the_consumer_and_raise(bootstrap, make_topic, fill):
     name, group = make_topic(1), fresh_name("g")
     fill(name, 10)
     one = TopicPartition(name, 0)
@@ -246,7 +248,7 @@ def test_listeners_may_use_the_consumer_and_may_raise(bootstrap, make_topic, fil
         assert next(consumer).offset == 3
 
 
-def test_what_a_group_refuses(bootstrap, make_topic, fill):
+def test_raises_when_the_group_rejects_a_member(bootstrap, make_topic, fill):
     name, group = make_topic(1), fresh_name("g")
     with Consumer(name, bootstrap_servers=bootstrap, group_id=group) as eager:
         wait_for(lambda: eager.poll(50) is not None and eager.assignment())
@@ -265,7 +267,7 @@ def test_what_a_group_refuses(bootstrap, make_topic, fill):
             wait_for(lambda: consumer.poll(50) is None)
 
 
-def test_two_with_one_instance_id(bootstrap, make_topic):
+def test_duplicate_instance_id_fences_the_older_member(bootstrap, make_topic):
     name, group = make_topic(1), fresh_name("g")
     options = {"bootstrap_servers": bootstrap, "group_id": group, "group_instance_id": "same", "heartbeat_interval_ms": 100}
     with Consumer(name, **options) as old:
@@ -277,7 +279,7 @@ def test_two_with_one_instance_id(bootstrap, make_topic):
 
 
 @pytest.mark.parametrize("way", [WAYS[0], WAYS[3], WAYS[4]], ids=lambda way: way[1] or way[0])
-def test_the_broker_goes_away_and_comes_back(make_broker, way):
+def test_member_recovers_after_a_broker_restart(make_broker, way):
     from gofka import Admin, Producer
 
     broker = make_broker()
@@ -295,7 +297,7 @@ def test_the_broker_goes_away_and_comes_back(make_broker, way):
             for i in range(20):
                 producer.send("t", b"%d" % i)
             producer.flush()
-            wait_for(lambda: len(set(reader.records)) == 40, "the records after it", 60)
+            wait_for(lambda: len(set(reader.records)) == 40, "the records after the restart", 60)
         finally:
             reader.stop()
     assert not reader.errors

@@ -1,6 +1,6 @@
-"""Records written here are read by Java and kcat, and theirs here: codecs, keys, headers, partitions.
+"""Interoperability with the Java client and kcat: codecs, keys, headers and partitioning.
 
-Skipped where there is no kcat, or no Java with Kafka's jars.
+Skipped without kcat, or without Java and Kafka's jars.
 """
 
 import shutil
@@ -21,7 +21,7 @@ COUNT = 60
 
 def kcat(bootstrap, *words, text=None):
     if shutil.which("kcat") is None:
-        pytest.skip("there is no kcat here")
+        pytest.skip("kcat is not installed")
     command = ["kcat", "-b", bootstrap, *words]
     done = subprocess.run(command, input=text, capture_output=True, text=True, timeout=120)
     assert done.returncode == 0, done.stderr
@@ -30,7 +30,7 @@ def kcat(bootstrap, *words, text=None):
 
 def java(tool, *words, text=None):
     if shutil.which("java") is None or not JARS.exists():
-        pytest.skip("there is no Java here, or no jars of Kafka")
+        pytest.skip("Java or Kafka's jars are not installed")
     command = ["java", "-Dorg.slf4j.simpleLogger.defaultLogLevel=error", "-cp", f"{JARS}/*"]
     command += [f"{TOOLS}.{tool}", *words]
     done = subprocess.run(command, input=text, capture_output=True, text=True, timeout=180)
@@ -51,11 +51,11 @@ def read(bootstrap, topic, partitions, count):
 
 
 def produced(bootstrap, topic, codec):
-    """What was sent: (partition, key, value)."""
+    """Produce records and return them as (partition, key, value)."""
     try:
         producer = Producer(bootstrap_servers=bootstrap, compression_type=codec)
     except MissingCodecError:
-        pytest.skip(f"no {codec} here")
+        pytest.skip(f"{codec} is not available")
     with producer:
         futures = {
             f"key-{i}": producer.send(
@@ -70,7 +70,7 @@ def produced(bootstrap, topic, codec):
 
 
 @pytest.mark.parametrize("codec", CODECS)
-def test_kcat_reads_what_is_written_here(bootstrap, make_topic, codec):
+def test_kcat_reads_our_records(bootstrap, make_topic, codec):
     topic = make_topic(partitions=3)
     sent = produced(bootstrap, topic, codec)
     said = kcat(bootstrap, "-C", "-t", topic, "-o", "beginning", "-e", "-q", "-f", "%p|%k|%s|%h\n")
@@ -80,7 +80,7 @@ def test_kcat_reads_what_is_written_here(bootstrap, make_topic, codec):
 
 
 @pytest.mark.parametrize("codec", CODECS)
-def test_what_kcat_writes_is_read_here(bootstrap, make_topic, codec):
+def test_reads_records_from_kcat(bootstrap, make_topic, codec):
     topic = make_topic(partitions=3)
     text = "".join(f"key-{i}|value {i}\n" for i in range(COUNT))
     kcat(bootstrap, "-P", "-t", topic, "-K", "|", "-z", codec, "-H", "h=1",
@@ -93,11 +93,11 @@ def test_what_kcat_writes_is_read_here(bootstrap, make_topic, codec):
     with Producer(bootstrap_servers=bootstrap) as producer:
         for record in records:
             there = producer.send(topic, b"", key=record.key).get(30).partition
-            assert there == record.partition, "another partitioner than librdkafka's murmur2"
+            assert there == record.partition, "partitions differ from librdkafka's murmur2"
 
 
 @pytest.mark.parametrize("codec", CODECS)
-def test_java_reads_what_is_written_here(bootstrap, make_topic, codec):
+def test_java_reads_our_records(bootstrap, make_topic, codec):
     topic = make_topic(partitions=3)
     sent = produced(bootstrap, topic, codec)
     said = java(
@@ -116,7 +116,7 @@ def test_java_reads_what_is_written_here(bootstrap, make_topic, codec):
     assert found == sent
 
 
-def test_what_java_writes_is_read_here_and_its_keys_go_where_ours_go(bootstrap, make_topic):
+def test_reads_records_from_java_and_partitions_keys_the_same_way(bootstrap, make_topic):
     topic = make_topic(partitions=5)
     total = 0
     for codec in CODECS:
@@ -135,4 +135,4 @@ def test_what_java_writes_is_read_here_and_its_keys_go_where_ours_go(bootstrap, 
     with Producer(bootstrap_servers=bootstrap) as producer:
         for record in records[:COUNT]:
             there = producer.send(topic, b"", key=record.key).get(30).partition
-            assert there == record.partition, "another partitioner than Java's"
+            assert there == record.partition, "partitions differ from Java's"

@@ -1,4 +1,4 @@
-"""Records to and from Java's client and kcat: all codecs, headers, keys to the same partitions."""
+"""Exchanges records with the Java client and kcat, covering all codecs, headers and key partitioning."""
 
 import shutil
 import subprocess
@@ -13,9 +13,9 @@ JARS = ROOT / "bench" / "peer" / "lib"
 COUNT = 60
 
 needs_java = pytest.mark.skipif(
-    not JARS.exists() or shutil.which("java") is None, reason="no Java, or no jars in bench/peer/lib"
+    not JARS.exists() or shutil.which("java") is None, reason="Java is not installed, or bench/peer/lib has no jars"
 )
-needs_kcat = pytest.mark.skipif(shutil.which("kcat") is None, reason="no kcat")
+needs_kcat = pytest.mark.skipif(shutil.which("kcat") is None, reason="kcat is not installed")
 
 
 def codecs():
@@ -39,7 +39,7 @@ def java(tool, *words, input=None):
 
 
 def lines(prefix):
-    """Keys of all lengths, values with repeats, as text that the tools can take."""
+    """Return text records with keys of varying length and compressible values."""
     return [(f"{prefix}-{'k' * (i % 9)}{i}", f"value {i} " + "ab" * (i * 7 % 50)) for i in range(COUNT)]
 
 
@@ -54,13 +54,13 @@ def read_all(bootstrap, topic, count):
 
 
 def partitions_by_us(bootstrap, topic, keys):
-    """Where our default partitioner sends these keys."""
+    """Return the partition that the default partitioner picks for each key."""
     with Producer(bootstrap_servers=bootstrap) as producer:
         return {key: producer.send(topic, b"", key=key).get(30).partition for key in keys}
 
 
 @needs_java
-def test_java_writes_and_we_read(bootstrap, make_topic):
+def test_reads_records_from_java(bootstrap, make_topic):
     topic, again = make_topic(5), make_topic(5)
     written = {}
     for codec in codecs():
@@ -79,7 +79,7 @@ def test_java_writes_and_we_read(bootstrap, make_topic):
 
 
 @needs_java
-def test_we_write_and_java_reads(bootstrap, make_topic):
+def test_java_reads_our_records(bootstrap, make_topic):
     topic = make_topic(3)
     expected = set()
     for codec in codecs():
@@ -96,7 +96,7 @@ def test_we_write_and_java_reads(bootstrap, make_topic):
 
 
 @needs_kcat
-def test_kcat_writes_and_we_read(bootstrap, make_topic):
+def test_reads_records_from_kcat(bootstrap, make_topic):
     topic, again = make_topic(5), make_topic(5)
     written = {}
     for codec in codecs():
@@ -114,7 +114,7 @@ def test_kcat_writes_and_we_read(bootstrap, make_topic):
 
 
 @needs_kcat
-def test_librdkafkas_own_partitioner(bootstrap, make_topic):
+def test_consistent_random_matches_librdkafka(bootstrap, make_topic):
     topic, again = make_topic(5), make_topic(5)
     text = "".join(f"{key}\t{value}\n" for key, value in lines("x"))
     words = ["kcat", "-P", "-b", bootstrap, "-t", topic, "-K", "\t"]
@@ -125,7 +125,7 @@ def test_librdkafkas_own_partitioner(bootstrap, make_topic):
 
 
 @needs_kcat
-def test_we_write_and_kcat_reads(bootstrap, make_topic):
+def test_kcat_reads_our_records(bootstrap, make_topic):
     topic = make_topic(3)
     expected = set()
     for codec in codecs():
@@ -139,7 +139,7 @@ def test_we_write_and_kcat_reads(bootstrap, make_topic):
 
 
 @needs_kcat
-def test_a_group_shared_with_kcat(bootstrap, make_topic, fill):
+def test_shares_a_group_with_kcat(bootstrap, make_topic, fill):
     topic, group = make_topic(4), f"mixed-{make_topic()}"
     kcat = subprocess.Popen(
         ["kcat", "-b", bootstrap, "-G", group, "-q", "-u", "-f", "%p %o\n", "-X", "auto.offset.reset=earliest",

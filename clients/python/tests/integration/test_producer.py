@@ -1,4 +1,4 @@
-"""The producers against a broker: what they send, how they refuse, how they end."""
+"""Both producers against a broker: sending, errors and closing."""
 
 import asyncio
 import multiprocessing
@@ -27,13 +27,13 @@ def read(bootstrap, topic, count, partitions=(0,), **options):
 
 
 @pytest.mark.parametrize("codec", [None, "gzip", "snappy", "lz4", "zstd"])
-def test_every_codec_key_header_and_timestamp(bootstrap, make_topic, codec):
+def test_round_trips_keys_headers_and_timestamps_with_every_codec(bootstrap, make_topic, codec):
     topic = make_topic()
     try:
         producer = Producer(bootstrap_servers=bootstrap, compression_type=codec)
     except errors.MissingCodecError as error:
         assert "gofka[zstd]" in str(error)
-        pytest.skip("no zstd here")
+        pytest.skip("zstd is not available")
     with producer:
         futures = [
             producer.send(
@@ -45,25 +45,25 @@ def test_every_codec_key_header_and_timestamp(bootstrap, make_topic, codec):
             )
             for i in range(300)
         ]
-        told = [future.get(30) for future in futures]
-    assert [each.offset for each in told] == list(range(300))
+        results = [future.get(30) for future in futures]
+    assert [each.offset for each in results] == list(range(300))
     for i, record in enumerate(read(bootstrap, topic, 300)):
         assert record.offset == i
         assert record.value == (f"value {i}".encode() * 20 if i % 5 else None)
         assert record.key == (f"key {i}".encode() if i % 3 else None)
         assert list(record.headers) == ([("a", b"1"), ("a", None), ("ü", b"")] if i % 2 else [])
-        assert record.timestamp == told[i].timestamp == 1_700_000_000_000 + i * 7 % 50
+        assert record.timestamp == results[i].timestamp == 1_700_000_000_000 + i * 7 % 50
 
 
 @pytest.mark.parametrize("acks, offset", [(0, -1), (1, 0), ("all", 0)])
-def test_acks(bootstrap, make_topic, acks, offset):
+def test_delivers_with_every_acks_setting(bootstrap, make_topic, acks, offset):
     topic = make_topic()
     with Producer(bootstrap_servers=bootstrap, acks=acks) as producer:
         assert producer.send(topic, b"x").get(30).offset == offset
     assert read(bootstrap, topic, 1)[0].value == b"x"
 
 
-def test_keys_go_where_java_puts_them(bootstrap, make_topic):
+def test_partitions_keys_like_java(bootstrap, make_topic):
     topic = make_topic(partitions=7)
     with Producer(bootstrap_servers=bootstrap) as producer:
         for i in range(50):
@@ -72,11 +72,11 @@ def test_keys_go_where_java_puts_them(bootstrap, make_topic):
             assert metadata.partition == (murmur2(key) & 0x7FFFFFFF) % 7
 
 
-def test_partitioners_and_partitions_by_number(bootstrap, make_topic):
+def test_honors_partitioners_and_explicit_partitions(bootstrap, make_topic):
     topic = make_topic(partitions=3)
     with Producer(bootstrap_servers=bootstrap, partitioner="round_robin") as producer:
-        told = [producer.send(topic, b"x").get(30).partition for _ in range(6)]
-        assert sorted(told[:3]) == sorted(told[3:]) == [0, 1, 2]
+        results = [producer.send(topic, b"x").get(30).partition for _ in range(6)]
+        assert sorted(results[:3]) == sorted(results[3:]) == [0, 1, 2]
         assert producer.send(topic, b"x", partition=1).get(30).partition == 1
         with pytest.raises(errors.IllegalStateError, match="3 partitions"):
             producer.send(topic, b"x", partition=3)
@@ -84,7 +84,7 @@ def test_partitioners_and_partitions_by_number(bootstrap, make_topic):
         assert producer.send(topic, b"x").get(30).partition == 2
 
 
-def test_serializers(bootstrap, make_topic):
+def test_applies_serializers_and_reports_their_errors(bootstrap, make_topic):
     topic = make_topic()
     options = {"key_serializer": str.encode, "value_serializer": lambda n: str(n + 1).encode()}
     with Producer(bootstrap_servers=bootstrap, **options) as producer:
@@ -107,29 +107,29 @@ def test_serializers(bootstrap, make_topic):
     assert [(each.key, each.value) for each in records] == [(b"k", b"42"), (b"k", b"text")]
 
 
-def test_callbacks_and_futures(bootstrap, make_topic):
+def test_callbacks_and_futures_get_the_result(bootstrap, make_topic):
     topic = make_topic()
-    heard = []
+    events = []
     with Producer(bootstrap_servers=bootstrap, linger_ms=20) as producer:
-        future = producer.send(topic, b"1", on_delivery=lambda e, m: heard.append(("d", e, m)))
-        future.add_callback(lambda word, m, more: heard.append((word, m.offset, more)), "c", more=1)
-        future.add_errback(lambda error: heard.append(("never", error)))
+        future = producer.send(topic, b"1", on_delivery=lambda e, m: events.append(("d", e, m)))
+        future.add_callback(lambda word, m, more: events.append((word, m.offset, more)), "c", more=1)
+        future.add_errback(lambda error: events.append(("never", error)))
         assert not future.done() or future.succeeded()
         metadata = future.get(30)
         assert future.done() and future.is_done and future.succeeded() and not future.failed()
         assert future.exception() is None
-        future.add_done_callback(lambda error, m: heard.append(("late", error, m)))
+        future.add_done_callback(lambda error, m: events.append(("late", error, m)))
         producer.flush(30)
-    assert heard == [("d", None, metadata), ("c", 0, 1), ("late", None, metadata)] or heard == [
+    assert events == [("d", None, metadata), ("c", 0, 1), ("late", None, metadata)] or events == [
         ("late", None, metadata),
         ("d", None, metadata),
         ("c", 0, 1),
     ]
 
 
-def test_a_callback_that_raises_or_waits_harms_nobody(bootstrap, make_topic, caplog):
+def test_producer_survives_callbacks_that_raise_or_block(bootstrap, make_topic, caplog):
     topic = make_topic()
-    heard = []
+    events = []
     with Producer(bootstrap_servers=bootstrap) as producer:
         producer.partitions_for(topic)
 
@@ -137,16 +137,16 @@ def test_a_callback_that_raises_or_waits_harms_nobody(bootstrap, make_topic, cap
             try:
                 producer.send(topic, b"more").get(5)
             except errors.WrongThreadError as caught:
-                heard.append(caught)
+                events.append(caught)
             try:
                 producer.flush()
             except errors.WrongThreadError as caught:
-                heard.append(caught)
+                events.append(caught)
 
         producer.send(topic, b"1", on_delivery=lambda e, m: 1 / 0).get(30)
         producer.send(topic, b"2", on_delivery=waits).get(30)
         producer.flush(30)
-        assert len(heard) == 2
+        assert len(events) == 2
         producer.send(topic, b"3").get(30)
     assert "a delivery callback raised" in caplog.text
     assert len(read(bootstrap, topic, 4)) == 4
@@ -175,7 +175,7 @@ def test_many_threads_share_a_producer(bootstrap, make_topic):
     assert len(set(values)) == len(values) == 6_000
 
 
-def test_a_topic_that_does_not_exist(bootstrap):
+def test_raises_for_a_missing_topic(bootstrap):
     with Producer(
         bootstrap_servers=bootstrap, allow_auto_create_topics=False, max_block_ms=300
     ) as producer:
@@ -187,7 +187,7 @@ def test_a_topic_that_does_not_exist(bootstrap):
             producer.send("not/legal", b"x")
 
 
-def test_a_record_that_is_too_large(bootstrap, make_topic):
+def test_rejects_a_record_that_is_too_large(bootstrap, make_topic):
     topic = make_topic(max__message__bytes=10_000)
     with Producer(bootstrap_servers=bootstrap) as producer:
         with pytest.raises(errors.RecordTooLargeError, match="the limit is 1048576"):
@@ -198,7 +198,7 @@ def test_a_record_that_is_too_large(bootstrap, make_topic):
         assert all(future.get(30).offset >= 0 for future in futures)
 
 
-def test_no_memory_within_max_block_ms(bootstrap, make_topic):
+def test_raises_buffer_full_after_max_block_ms(bootstrap, make_topic):
     topic = make_topic()
     with Producer(
         bootstrap_servers=bootstrap, buffer_memory=4_000, max_block_ms=200, linger_ms=60_000
@@ -214,12 +214,12 @@ def test_no_memory_within_max_block_ms(bootstrap, make_topic):
         producer.send(topic, b"again").get(30)
 
 
-def test_a_closed_producer(bootstrap, make_topic):
+def test_close_delivers_queued_records_and_rejects_new_ones(bootstrap, make_topic):
     topic = make_topic()
     producer = Producer(bootstrap_servers=bootstrap, linger_ms=60_000)
     future = producer.send(topic, b"x")
     producer.close()
-    assert future.get(0).offset == 0, "close delivers what waits"
+    assert future.get(0).offset == 0, "close delivers queued records"
     producer.close()
     for use in (lambda: producer.send(topic, b"x"), producer.flush):
         with pytest.raises(errors.ClientClosedError):
@@ -228,7 +228,7 @@ def test_a_closed_producer(bootstrap, make_topic):
     untouched.close()
 
 
-def test_a_lost_producer_ends_its_thread(bootstrap, make_topic):
+def test_garbage_collected_producer_stops_its_thread(bootstrap, make_topic):
     import gc
 
     topic = make_topic()
@@ -252,7 +252,7 @@ def in_the_child(producer, topic, queue):
     queue.put(said)
 
 
-def test_a_fork_after_the_start(bootstrap, make_topic):
+def test_forked_child_cannot_use_the_parents_producer(bootstrap, make_topic):
     topic = make_topic()
     context = multiprocessing.get_context("fork")
     with Producer(bootstrap_servers=bootstrap) as producer:
@@ -265,17 +265,17 @@ def test_a_fork_after_the_start(bootstrap, make_topic):
         assert producer.send(topic, b"y").get(30).offset == 1
 
 
-def test_metrics(bootstrap, make_topic):
+def test_reports_metrics(bootstrap, make_topic):
     topic = make_topic()
-    told = []
+    results = []
     with Producer(
-        bootstrap_servers=bootstrap, metrics_hook=told.append, metrics_interval_ms=20
+        bootstrap_servers=bootstrap, metrics_hook=results.append, metrics_interval_ms=20
     ) as producer:
         producer.send(topic, b"x").get(30)
         numbers = producer.metrics()
         assert numbers["records_sent"] == 1 and numbers["produce_requests"] == 1
         assert numbers["buffer_bytes"] == 0 and numbers["bytes_sent"] > 0
-    assert told[-1]["records_sent"] == 1
+    assert results[-1]["records_sent"] == 1
 
 
 # Asyncio.
@@ -292,13 +292,13 @@ def test_asyncio_sends_and_waits(bootstrap, make_topic):
             assert futures[0].done() and futures[0].result().partition == 1
             assert futures[0].exception() is None
             assert await producer.partitions_for(topic) == [0, 1]
-            heard = []
-            later = await producer.send(topic, b"y", on_delivery=lambda e, m: heard.append(m))
+            events = []
+            later = await producer.send(topic, b"y", on_delivery=lambda e, m: events.append(m))
             with pytest.raises(errors.IllegalStateError):
                 later.result()
             await producer.flush(30)
-            later.add_done_callback(lambda e, m: heard.append(m))
-            assert len(heard) == 2 and producer.metrics()["records_sent"] == 202
+            later.add_done_callback(lambda e, m: events.append(m))
+            assert len(events) == 2 and producer.metrics()["records_sent"] == 202
         with pytest.raises(errors.ClientClosedError):
             await producer.send(topic, b"x")
         with pytest.raises(errors.ClientClosedError):
@@ -308,7 +308,7 @@ def test_asyncio_sends_and_waits(bootstrap, make_topic):
     asyncio.run(main())
 
 
-def test_asyncio_belongs_to_one_loop(bootstrap, make_topic):
+def test_asyncio_producer_is_bound_to_one_loop(bootstrap, make_topic):
     topic = make_topic()
     producer = aio.Producer(bootstrap_servers=bootstrap)
 
@@ -329,7 +329,7 @@ def test_asyncio_belongs_to_one_loop(bootstrap, make_topic):
         loop.close()
 
 
-def test_asyncio_waits_for_memory_and_lets_others_run(bootstrap, make_topic):
+def test_asyncio_waits_for_memory_without_blocking_the_loop(bootstrap, make_topic):
     topic = make_topic()
 
     async def main():
@@ -352,7 +352,7 @@ def test_asyncio_waits_for_memory_and_lets_others_run(bootstrap, make_topic):
     asyncio.run(main())
 
 
-def test_asyncio_cancellation(bootstrap, make_topic):
+def test_asyncio_calls_can_be_canceled(bootstrap, make_topic):
     topic = make_topic()
 
     async def main():
@@ -371,7 +371,7 @@ def test_asyncio_cancellation(bootstrap, make_topic):
     asyncio.run(main())
 
 
-def test_a_partition_that_is_new(bootstrap, make_topic, admin):
+def test_sends_to_a_newly_added_partition(bootstrap, make_topic, admin):
     topics = [make_topic(), make_topic()]
 
     async def with_asyncio(topic):
@@ -379,7 +379,7 @@ def test_a_partition_that_is_new(bootstrap, make_topic, admin):
             assert (await producer.send_and_wait(topic, b"x")).partition == 0
             grow(topic)
             assert (await producer.send_and_wait(topic, b"y", partition=2)).partition == 2
-            with pytest.raises(errors.IllegalStateError, match="has 3 partitions, and no 3"):
+            with pytest.raises(errors.IllegalStateError, match="has 3 partitions; partition 3 does not exist"):
                 await producer.send(topic, b"z", partition=3)
 
     def grow(topic):
@@ -390,6 +390,6 @@ def test_a_partition_that_is_new(bootstrap, make_topic, admin):
         assert producer.send(topics[0], b"x").get(30).partition == 0
         grow(topics[0])
         assert producer.send(topics[0], b"y", partition=2).get(30).partition == 2
-        with pytest.raises(errors.IllegalStateError, match="has 3 partitions, and no 3"):
+        with pytest.raises(errors.IllegalStateError, match="has 3 partitions; partition 3 does not exist"):
             producer.send(topics[0], b"z", partition=3)
     asyncio.run(with_asyncio(topics[1]))

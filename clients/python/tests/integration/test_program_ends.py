@@ -1,4 +1,4 @@
-"""Programs that end, or drop their producer, without closing it: what was sent arrives, or the loss is told."""
+"""Programs that exit or drop a client without closing it. Records are delivered, or the loss is logged."""
 
 import os
 import subprocess
@@ -107,20 +107,20 @@ def values(bootstrap, topic, count):
     with Consumer(topic, bootstrap_servers=bootstrap, auto_offset_reset="earliest") as consumer:
         while len(found) < count:
             records = consumer.poll(10_000)
-            assert records, f"only {len(found)} records are there"
+            assert records, f"found only {len(found)} records"
             found += [int(record.value) for each in records.values() for record in each]
     return found
 
 
 @pytest.mark.parametrize("program", [OPEN, DROPPED, CHILD], ids=["open", "dropped", "child process"])
-def test_what_was_sent_arrives(bootstrap, make_topic, program):
+def test_delivers_queued_records_at_exit(bootstrap, make_topic, program):
     topic = make_topic()
     ended = run(program, bootstrap, topic)
     assert (ended.returncode, ended.stderr) == (0, "")
     assert values(bootstrap, topic, 1000) == list(range(1000))
 
 
-def test_what_cannot_be_sent_is_told(make_broker):
+def test_logs_records_that_cannot_be_delivered_at_exit(make_broker):
     broker = make_broker()
     ended = run(ASYNCIO, broker.bootstrap, "t")
     assert "7 records were not delivered" in ended.stderr and "Traceback" not in ended.stderr
@@ -128,8 +128,8 @@ def test_what_cannot_be_sent_is_told(make_broker):
     assert "7 records were not delivered" in ended.stderr
 
 
-@pytest.mark.skipif(not hasattr(os, "fork"), reason="Windows has no such signals")
-def test_a_signal_handler_may_close_the_client_that_it_interrupts(bootstrap, make_topic):
+@pytest.mark.skipif(not hasattr(os, "fork"), reason="Windows lacks these signals")
+def test_signal_handler_can_close_the_producer_it_interrupted(bootstrap, make_topic):
     topic = make_topic()
     ended = run(SIGNAL.replace("HOW", "producer.close()"), bootstrap, topic)
     assert (ended.returncode, ended.stderr) == (0, "")
@@ -141,10 +141,10 @@ def test_a_signal_handler_may_close_the_client_that_it_interrupts(bootstrap, mak
     assert (ended.returncode, ended.stderr) == (0, "")
 
 
-def test_a_consumer_that_was_not_closed_leaves_its_group(bootstrap, make_topic, admin):
+def test_unclosed_consumer_leaves_its_group_at_exit(bootstrap, make_topic, admin):
     topic = make_topic()
     run(OPEN, bootstrap, topic)
     ended = run(GROUP, bootstrap, topic)
     assert (ended.returncode, ended.stdout, ended.stderr) == (0, "0\n", "")
-    # Or the next one would wait until the session of this one has ended.
+    # Otherwise the next consumer would wait for this one's session to expire.
     assert admin.describe_groups([topic])[topic].members == []

@@ -1,4 +1,4 @@
-"""SASL and TLS: every mechanism, with right and wrong secrets, blocking and asyncio."""
+"""Every SASL mechanism and TLS, with valid and invalid credentials, for blocking and asyncio clients."""
 
 import asyncio
 import base64
@@ -26,7 +26,7 @@ def free_ports(count):
 
 @pytest.fixture(scope="module")
 def secure(against, tmp_path_factory):
-    """The broker's port by listener, and the certificates."""
+    """Start a secured broker, and return its ports by listener and its certificates."""
     directory = tmp_path_factory.mktemp("secure")
     certificates = Certificates(directory)
     certificate, key = certificates.make("broker")
@@ -111,7 +111,7 @@ def sasl(ports, mechanism, **options):
         ("SCRAM-SHA-512", "bob", "geheim,=ü"),
     ],
 )
-def test_passwords(secure, mechanism, name, password):
+def test_accepts_only_the_right_password(secure, mechanism, name, password):
     ports, _ = secure
     options = sasl(ports, mechanism, sasl_plain_username=name)
     send_both(**options, sasl_plain_password=password)
@@ -121,7 +121,7 @@ def test_passwords(secure, mechanism, name, password):
     assert caught.value.fatal and time.monotonic() - start < 10
 
 
-def test_tokens(secure, against):
+def test_accepts_only_unexpired_tokens(secure, against):
     if against != "kafka":
         pytest.skip("Gofka accepts signed tokens only")
     ports, _ = secure
@@ -130,13 +130,13 @@ def test_tokens(secure, against):
         send_both(**sasl(ports, "OAUTHBEARER", sasl_oauth_token_provider=lambda: token(lives_s=-60)))
 
 
-def test_no_log_in_where_one_is_wanted(secure):
+def test_fails_without_a_required_login(secure):
     ports, _ = secure
     with pytest.raises(errors.GofkaError):
         send_both(bootstrap_servers=f"127.0.0.1:{ports['SASL']}", max_block_ms=2_000)
 
 
-def test_mutual_tls(secure):
+def test_connects_with_mutual_tls(secure):
     ports, certificates = secure
     own, key = certificates.make("client")
     options = {

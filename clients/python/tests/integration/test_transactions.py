@@ -1,4 +1,4 @@
-"""Transactions."""
+"""Transactions against a broker."""
 
 import asyncio
 import time
@@ -12,7 +12,7 @@ from gofka import Consumer, OffsetAndMetadata, Producer, TopicPartition, aio
 
 @pytest.fixture
 def transactional(bootstrap):
-    """make(**options) -> a producer that has begun its life."""
+    """make(**options) returns a producer with initialized transactions."""
     made = []
 
     def make(transactional_id=None, **options):
@@ -31,7 +31,7 @@ def transactional(bootstrap):
 
 
 def read(bootstrap, topic, isolation="read_committed"):
-    """All values up to the end of a partition."""
+    """Return all values up to the end of the partition."""
     with Consumer(
         bootstrap_servers=bootstrap, auto_offset_reset="earliest", isolation_level=isolation
     ) as consumer:
@@ -47,7 +47,7 @@ def read(bootstrap, topic, isolation="read_committed"):
         return found
 
 
-def test_committed_is_read_and_aborted_is_not(bootstrap, make_topic, transactional):
+def test_read_committed_skips_aborted_transactions(bootstrap, make_topic, transactional):
     topic = make_topic()
     producer = transactional()
     for number in range(6):
@@ -81,7 +81,7 @@ def test_the_context_manager_commits_or_aborts(bootstrap, make_topic, transactio
     assert read(bootstrap, topic) == [b"yes", b"again"]
 
 
-def test_offsets_are_committed_with_it(bootstrap, make_topic, transactional):
+def test_commits_offsets_with_the_transaction(bootstrap, make_topic, transactional):
     source, target = make_topic(), make_topic()
     group = fresh_name("group")
     with Producer(bootstrap_servers=bootstrap) as plain:
@@ -133,7 +133,7 @@ def test_a_newer_producer_fences_the_older(bootstrap, make_topic, transactional)
     assert read(bootstrap, topic) == [b"new"]
 
 
-def test_a_record_that_fails_makes_it_abortable(bootstrap, make_topic, transactional):
+def test_failed_record_makes_the_transaction_abortable(bootstrap, make_topic, transactional):
     topic = make_topic(max__message__bytes=5_000)
     producer = transactional()
     producer.begin_transaction()
@@ -150,7 +150,7 @@ def test_a_record_that_fails_makes_it_abortable(bootstrap, make_topic, transacti
     assert read(bootstrap, topic) == [b"after"]
 
 
-def test_calls_out_of_turn(bootstrap, make_topic, transactional):
+def test_rejects_calls_in_the_wrong_order(bootstrap, make_topic, transactional):
     topic = make_topic()
     with Producer(bootstrap_servers=bootstrap) as plain:
         with pytest.raises(errors.IllegalStateError, match="transactional_id"):
@@ -170,7 +170,7 @@ def test_calls_out_of_turn(bootstrap, make_topic, transactional):
     producer.abort_transaction()
 
 
-def test_asyncio(bootstrap, make_topic):
+def test_asyncio_producer_runs_transactions(bootstrap, make_topic):
     topic, group = make_topic(), fresh_name("group")
 
     async def main():

@@ -1,4 +1,4 @@
-"""A consumer's core in the world without sockets and clocks, and brokers with fetches and one-member groups."""
+"""Runs a consumer's core in the simulated world, against brokers that serve fetches and one-member groups."""
 
 from world import CODES, Cluster, World
 
@@ -18,7 +18,7 @@ def batch(base, values, epoch=0):
 
 
 class Readable(Cluster):
-    """`code(api)` says with which error an API answers, None for none. One group; its only member leads."""
+    """A cluster with one single-member group. `code(api)` returns the error to inject, or None."""
 
     def __init__(self, world, brokers=2, topics=None):
         super().__init__(world, brokers, topics)
@@ -32,7 +32,7 @@ class Readable(Cluster):
         self.target = None
         self.sessions = {}
         self.log_start = 0
-        #: Of (topic, partition, epoch): the epoch and the offset that the log says it ended with.
+        #: Maps (topic, partition, epoch) to the epoch and end offset that the broker reports.
         self.ends = {}
         self.epochs_asked = []
         for name in ("fetch", "offset_for_leader_epoch", "list_offsets", "find_coordinator", "offset_fetch", "offset_commit", "join_group",
@@ -108,7 +108,7 @@ class Readable(Cluster):
                     error = CODES["NOT_LEADER_OR_FOLLOWER"]
                 elif each.current_leader_epoch != partition.epoch:
                     error = CODES["FENCED_LEADER_EPOCH"]
-                # Without an end of its own an epoch has all there is.
+                # By default, an epoch extends to the end of the log.
                 end = self.ends.get((topic.topic, each.partition, each.leader_epoch), (each.leader_epoch, len(partition.values)))
                 answers.append(cls.Topic.Partition(error, each.partition, *((-1, -1) if error else end)))
             topics.append(cls.Topic(topic.topic, answers))
@@ -229,7 +229,7 @@ class Readable(Cluster):
 
 
 class Reader:
-    """What the shells do, in world time."""
+    """Drives the core like a shell does, in simulated time."""
 
     def __init__(self, seed=0, topics=None, brokers=2, **options):
         self.world = World(seed)
@@ -273,7 +273,7 @@ class Reader:
     def poll_until(self, condition, limit_s=600.0):
         end = self.world.engine.now + limit_s
         while not condition():
-            assert self.world.engine.now < end, "not within world time"
+            assert self.world.engine.now < end, "timed out in simulated time"
             self.poll()
 
     def offsets(self, partition, topic="t"):

@@ -1,4 +1,4 @@
-"""Assignors: Kafka's own examples, and what must hold of any group."""
+"""Assignors: the examples from Kafka's documentation, and properties that hold for any group."""
 
 import pytest
 from hypothesis import given, settings
@@ -15,7 +15,7 @@ def member(name, *topics, **more):
     return GroupMember(name, None, topics, **more)
 
 
-def test_range_and_round_robin_as_their_documentation_says():
+def test_range_and_round_robin_match_kafkas_examples():
     members = [member("C0", "t0", "t1"), member("C1", "t0", "t1")]
     counts = {"t0": 3, "t1": 3}
     assert ASSIGNORS["range"].assign(members, counts) == {
@@ -28,7 +28,7 @@ def test_range_and_round_robin_as_their_documentation_says():
     }
 
 
-def test_round_robin_with_different_subscriptions():
+def test_round_robin_skips_unsubscribed_members():
     members = [member("C0", "t0"), member("C1", "t0", "t1"), member("C2", "t0", "t1", "t2")]
     assert ASSIGNORS["roundrobin"].assign(members, {"t0": 1, "t1": 2, "t2": 3}) == {
         "C0": [TP("t0", 0)],
@@ -37,14 +37,14 @@ def test_round_robin_with_different_subscriptions():
     }
 
 
-def test_static_members_keep_their_places():
+def test_static_members_keep_their_partitions_under_new_ids():
     for ids in (("m1", "m2"), ("z9", "a0")):
         members = [GroupMember(ids[0], "i0", ["t"]), GroupMember(ids[1], "i1", ["t"])]
         given = ASSIGNORS["range"].assign(members, {"t": 2})
         assert given == {ids[0]: [TP("t", 0)], ids[1]: [TP("t", 1)]}
 
 
-def test_sticky_user_data_is_kafkas():
+def test_sticky_user_data_matches_kafkas_format():
     sticky = ASSIGNORS["sticky"]
     data = sticky.user_data(LastAssignment([TP("t", 1), TP("t", 3)], 5))
     assert data == bytes.fromhex("00000001 0001 74 00000002 00000001 00000003 00000005")
@@ -55,7 +55,7 @@ def test_sticky_user_data_is_kafkas():
 
 
 @given(st.binary(max_size=60))
-def test_any_user_data_is_read_or_counts_for_nothing(data):
+def test_arbitrary_user_data_never_raises(data):
     owned, generation = read_sticky(data)
     assert isinstance(owned, list) and isinstance(generation, int)
 
@@ -86,7 +86,7 @@ def test_every_partition_goes_to_one_subscriber(topics, counts, name):
 
 @settings(deadline=None)
 @given(st.integers(1, 6), st.integers(1, 6), partition_counts)
-def test_sticky_moves_no_more_than_it_must(before, after, counts):
+def test_sticky_moves_as_few_partitions_as_possible(before, after, counts):
     sticky = ASSIGNORS["sticky"]
     first = sticky.assign([member(f"m{i}", *TOPICS) for i in range(before)], counts)
     again = [
@@ -107,7 +107,7 @@ def test_sticky_moves_no_more_than_it_must(before, after, counts):
 
 @settings(deadline=None)
 @given(subscriptions, subscriptions, partition_counts)
-def test_cooperative_needs_two_rounds_and_never_shares(old, new, counts):
+def test_cooperative_takes_two_rounds_and_never_assigns_twice(old, new, counts):
     cooperative = ASSIGNORS["cooperative-sticky"]
     members = [member(f"m{place}", *sorted(each)) for place, each in enumerate(old)]
     owned = cooperative.assign(members, counts)
@@ -125,7 +125,7 @@ def test_cooperative_needs_two_rounds_and_never_shares(old, new, counts):
     check(members, counts, owned)
 
 
-def test_of_two_claims_the_later_generation_counts():
+def test_later_generation_wins_a_conflicting_claim():
     cooperative = ASSIGNORS["cooperative-sticky"]
     members = [
         GroupMember("old", None, ["t"], [TP("t", 0)], 1),
@@ -134,7 +134,7 @@ def test_of_two_claims_the_later_generation_counts():
     assert cooperative.assign(members, {"t": 2})["new"] == [TP("t", 0)]
 
 
-def test_make_assignors():
+def test_make_assignors_resolves_names_and_rejects_unknown_ones():
     assert [each.name for each in make_assignors(["range", ASSIGNORS["sticky"]])] == ["range", "sticky"]
     with pytest.raises(ConfigurationError, match="nothing"):
         make_assignors(["nothing"])

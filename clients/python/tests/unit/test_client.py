@@ -1,4 +1,4 @@
-"""Connections and metadata in a world in memory: versions, leaders, brokers that go away."""
+"""Connections and metadata in the simulated world: versions, leaders and broker failures."""
 
 import pytest
 
@@ -20,7 +20,7 @@ def topics_of(answer):
     return [topic.name for topic in answer.topics]
 
 
-def test_asks_any_and_a_certain_one(world):
+def test_sends_to_any_broker_or_a_specific_one(world):
     Cluster(world)
     client = world.client()
     answer = world.run(client.ask_any(MetadataRequest(None)))
@@ -37,7 +37,7 @@ def test_asks_any_and_a_certain_one(world):
         world.run(client.ask(2, MetadataRequest([])))
 
 
-def test_an_older_broker(world):
+def test_negotiates_versions_with_an_older_broker(world):
     cluster = Cluster(world)
     for broker in cluster.brokers.values():
         broker.versions = {18: (0, 2), 3: (0, 5), 1: (4, 4)}
@@ -45,7 +45,7 @@ def test_an_older_broker(world):
     world.run(client.cluster.refresh())
     assert world.run(client.version(1, MetadataRequest)) == 5
     assert world.run(client.version(1, ApiVersionsRequest)) == 2
-    with pytest.raises(errors.UnsupportedVersionError, match="4 to 4, and the client needs one of 5"):
+    with pytest.raises(errors.UnsupportedVersionError, match="4 to 4, but the client needs 5"):
         world.run(client.ask(1, FetchRequest(), min_version=5))
     with pytest.raises(errors.UnsupportedVersionError, match="cannot be sent: version 5"):
         world.run(client.ask(1, MetadataRequest([], include_topic_authorized_operations=True)))
@@ -56,20 +56,20 @@ def test_an_older_broker(world):
     [
         (b"HTTP/1.1 400 Bad Request\r\n\r\n", errors.NotKafkaError, "HTTP server"),
         (b"\x15\x03\x03\x00\x02\x02\x46", errors.NotKafkaError, "uses TLS"),
-        (b"SSH-2.0-OpenSSH\r\n", errors.NotKafkaError, "not Kafka's protocol"),
-        (b"\0\0\0\1\0", errors.NotKafkaError, "not Kafka's protocol"),
-        (b"\0\0\0\x08\0\0\0\x07abcd", errors.NotKafkaError, "not Kafka's protocol"),
+        (b"SSH-2.0-OpenSSH\r\n", errors.NotKafkaError, "does not speak the Kafka protocol"),
+        (b"\0\0\0\1\0", errors.NotKafkaError, "does not speak the Kafka protocol"),
+        (b"\0\0\0\x08\0\0\0\x07abcd", errors.NotKafkaError, "does not speak the Kafka protocol"),
         (None, errors.NotKafkaError, "uses TLS"),
     ],
 )
-def test_what_is_no_broker(world, said, error, text):
+def test_recognizes_servers_that_are_not_brokers(world, said, error, text):
     world.listeners[("one", 1)] = Parrot(said)
     client = world.client()
     with pytest.raises(error, match=text):
         world.run(client.ask_any(MetadataRequest([])), 60)
 
 
-def test_nobody_is_there(world):
+def test_raises_no_brokers_error_when_unreachable(world):
     client = world.client(bootstrap_servers="one:1,two:2", request_timeout_ms=5_000)
     with pytest.raises(errors.NoBrokersError, match="one:1, two:2") as caught:
         world.run(client.ask_any(MetadataRequest([])))
@@ -77,22 +77,22 @@ def test_nobody_is_there(world):
     assert world.engine.now < 5
 
 
-def test_the_first_refusal_is_told_and_no_other(world, caplog):
+def test_logs_only_the_first_refused_connection(world, caplog):
     caplog.set_level("WARNING", logger="gofka")
     client = world.client(bootstrap_servers="one:1", reconnect_backoff_ms=10)
     with pytest.raises(errors.GofkaError):
         world.run(client.cluster.topic("t", 5))
-    told = [each.getMessage() for each in caplog.records if each.levelname == "WARNING"]
-    assert len(told) == 1 and told[0].startswith("a bootstrap server cannot be reached: one:1: refused")
+    warnings = [each.getMessage() for each in caplog.records if each.levelname == "WARNING"]
+    assert len(warnings) == 1 and warnings[0].startswith("a bootstrap server cannot be reached: one:1: refused")
 
 
-def test_a_second_bootstrap_server_does(world):
+def test_falls_back_to_another_bootstrap_server(world):
     Cluster(world)
     client = world.client(bootstrap_servers="none:1,one:1,none:2")
     assert topics_of(world.run(client.ask_any(MetadataRequest(None)))) == ["t"]
 
 
-def test_a_listener_that_says_nothing_is_given_up_in_time(world):
+def test_connection_setup_times_out(world):
     class Silent(Parrot):
         def on_data(self, wire, data):
             pass
@@ -104,7 +104,7 @@ def test_a_listener_that_says_nothing_is_given_up_in_time(world):
     assert world.engine.now < 3
 
 
-def test_a_request_that_is_not_answered_ends_its_connection(world):
+def test_request_timeout_closes_the_connection(world):
     cluster = Cluster(world)
     client = world.client(request_timeout_ms=1_000)
     world.run(client.cluster.refresh())
@@ -119,7 +119,7 @@ def test_a_request_that_is_not_answered_ends_its_connection(world):
     world.run(client.ask(1, MetadataRequest([])))
 
 
-def test_lanes_are_connections_of_their_own(world):
+def test_each_lane_has_its_own_connection(world):
     Cluster(world)
     client = world.client()
     world.run(client.cluster.refresh())
@@ -140,7 +140,7 @@ def test_idle_connections_are_closed(world):
     world.run(client.ask(2, MetadataRequest([])))
 
 
-def test_a_broker_that_hangs_up_later_is_still_a_broker(world):
+def test_known_broker_that_hangs_up_is_still_treated_as_a_broker(world):
     cluster = Cluster(world)
     client = world.client(reconnect_backoff_ms=1, reconnect_backoff_max_ms=1)
     world.run(client.cluster.refresh())
@@ -155,7 +155,7 @@ def test_a_broker_that_hangs_up_later_is_still_a_broker(world):
         assert caught.value.retriable, node_id
 
 
-def test_the_bootstrap_connection_ends_when_it_is_of_no_use(world):
+def test_closes_the_bootstrap_connection_once_brokers_are_known(world):
     cluster = Cluster(world)
     client = world.client()
     world.run(client.cluster.refresh())
@@ -166,7 +166,7 @@ def test_the_bootstrap_connection_ends_when_it_is_of_no_use(world):
     assert len(left) == 2
 
 
-def test_reconnecting_slows_down(world):
+def test_reconnects_back_off(world):
     client = world.client(reconnect_backoff_ms=100, reconnect_backoff_max_ms=2_000)
 
     async def ask_for(seconds):
@@ -184,7 +184,7 @@ def test_reconnecting_slows_down(world):
 # Metadata.
 
 
-def test_a_topic_that_appears(world):
+def test_waits_for_a_topic_to_be_created(world):
     cluster = Cluster(world)
     client = world.client()
     waiting = world.engine.spawn(client.cluster.topic("new", 30))
@@ -195,7 +195,7 @@ def test_a_topic_that_appears(world):
     assert waiting.result().all == [0, 1, 2]
 
 
-def test_a_topic_that_never_appears(world):
+def test_raises_if_a_topic_never_appears(world):
     Cluster(world)
     client = world.client()
     with pytest.raises(errors.UnknownTopicOrPartitionError, match="'new'"):
@@ -203,7 +203,7 @@ def test_a_topic_that_never_appears(world):
     assert 5 <= world.engine.now < 7
 
 
-def test_a_topic_without_leaders_is_asked_for_again(world):
+def test_refreshes_a_topic_without_leaders(world):
     cluster = Cluster(world, topics={"t": 1})
     client = world.client()
     cluster.topics["t"][0].leader = -1
@@ -214,7 +214,7 @@ def test_a_topic_without_leaders_is_asked_for_again(world):
     world.run_until(lambda: client.cluster.leader("t", 0) == 2, 30)
 
 
-def test_metadata_comes_of_age(world):
+def test_refreshes_metadata_after_max_age(world):
     cluster = Cluster(world, topics={"t": 1})
     client = world.client(metadata_max_age_ms=10_000)
     world.run(client.cluster.topic("t", 5))
@@ -223,7 +223,7 @@ def test_metadata_comes_of_age(world):
     world.run_until(lambda: client.cluster.leader("t", 0) == 2, 15)
 
 
-def test_a_hint_is_believed_when_it_is_newer(world):
+def test_accepts_only_newer_leader_hints(world):
     Cluster(world, topics={"t": 1})
     client = world.client()
     world.run(client.cluster.topic("t", 5))
@@ -235,12 +235,12 @@ def test_a_hint_is_believed_when_it_is_newer(world):
     assert known.learn_leader("t", 0, 77, 9, [(77, "far", 7, None)])
     assert known.leader("t", 0) == 77
     assert known.brokers[77].address == Address("far", 7)
-    # The brokers' own metadata is older than that.
+    # The brokers' metadata is older than the hint.
     world.run(known.refresh())
     assert known.leader("t", 0) == 77
 
 
-def test_a_broker_that_moved_is_connected_anew(world):
+def test_reconnects_to_a_broker_that_moved(world):
     cluster = Cluster(world)
     client = world.client()
     world.run(client.cluster.refresh())
@@ -260,7 +260,7 @@ def test_a_broker_that_moved_is_connected_anew(world):
     world.run(client.ask(2, MetadataRequest([])))
 
 
-def test_starting_over_from_the_bootstrap_servers(world):
+def test_falls_back_to_bootstrap_servers_when_all_brokers_are_gone(world):
     first, second = Cluster(world, 2), None
     client = world.client()
     world.run(client.cluster.topic("t", 5))
@@ -275,7 +275,7 @@ def test_starting_over_from_the_bootstrap_servers(world):
     assert list(client.cluster.brokers) == [1]
 
 
-def test_a_broker_can_ask_to_start_over(world):
+def test_rebootstraps_when_the_broker_requires_it(world):
     cluster = Cluster(world)
     client = world.client()
     world.run(client.cluster.refresh())
@@ -291,7 +291,7 @@ def test_a_broker_can_ask_to_start_over(world):
     assert list(client.cluster.brokers) == [1, 2]
 
 
-def test_topics_that_are_gone_are_forgotten(world):
+def test_forgets_deleted_topics(world):
     cluster = Cluster(world, topics={"t": 1, "u": 1})
     client = world.client()
     client.cluster.watch_all()
@@ -307,7 +307,7 @@ def test_topics_that_are_gone_are_forgotten(world):
 
 
 @pytest.mark.parametrize("version", [2, 6])
-def test_coordinators_are_found_and_forgotten(world, version):
+def test_caches_and_forgets_coordinators(world, version):
     cluster = Cluster(world)
     asked = []
     for broker in cluster.brokers.values():

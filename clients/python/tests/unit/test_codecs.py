@@ -1,4 +1,4 @@
-"""The codecs: vectors, each against the packages it has twins in, bounds and damage."""
+"""Codecs: test vectors, agreement with native packages, size limits and corrupt input."""
 
 import sys
 import zlib
@@ -20,20 +20,20 @@ SAMPLES = [
     bytes(range(256)) * 300,
     b"".join(b'{"id":%d,"user":"u%d"}' % (i, i * 7919 % 97) for i in range(4000)),
 ]
-#: Texts with repeats, which random bytes hardly have.
+#: Compressible data, since random bytes rarely repeat.
 repetitive = st.lists(st.sampled_from([b"a", b"bb", b"key=", b"value", b"\x00" * 9, b"0123456789abcdef"]), max_size=400).map(
     b"".join
 )
 anything = st.one_of(st.binary(max_size=2000), repetitive)
 
 
-#: Packages that may do snappy and LZ4; the first of a pair is for snappy.
+#: Implementations to test, as (snappy package, LZ4 package).
 PACKAGES = {"pure": (None, None), "cramjam": ("cramjam", "cramjam"), "own": ("snappy", "lz4.block")}
 
 
 @pytest.fixture(params=sorted(PACKAGES))
 def which(request, monkeypatch):
-    """Each package that may be installed, and none."""
+    """Run the test with each installed package, and with pure Python."""
     for name in PACKAGES[request.param]:
         if name is not None:
             pytest.importorskip(name)
@@ -64,7 +64,7 @@ def codecs():
 
 @pytest.mark.parametrize("name", codecs())
 @pytest.mark.parametrize("data", SAMPLES, ids=len)
-def test_there_and_back_within_the_bound(which, name, data):
+def test_round_trips_and_enforces_the_size_limit(which, name, data):
     number = _codecs.codec_number(name)
     packed = _codecs.compress(number, data)
     assert _codecs.decompress(number, memoryview(packed), len(data)) == data
@@ -98,7 +98,7 @@ def test_pure_codecs_and_native_ones_agree(data):
 @pytest.mark.parametrize("linked", [True, False])
 @pytest.mark.parametrize("checksums", [True, False])
 @pytest.mark.parametrize("data", SAMPLES, ids=len)
-def test_lz4_frames_of_the_reference_library(which, data, linked, checksums):
+def test_interoperates_with_reference_lz4_frames(which, data, linked, checksums):
     frame = pytest.importorskip("lz4.frame")
     packed = frame.compress(
         data, block_linked=linked, content_checksum=checksums, block_checksum=checksums
@@ -115,7 +115,7 @@ def test_lz4_frames_of_the_reference_library(which, data, linked, checksums):
 
 @settings(max_examples=300, deadline=None)
 @given(anything, st.sampled_from(["gzip", "snappy", "lz4", "zstd"]), st.data())
-def test_damage_is_a_codec_error_or_goes_unseen_but_never_grows(data, name, draw):
+def test_corrupt_input_raises_codec_error_or_stays_within_the_limit(data, name, draw):
     if name not in codecs():
         return
     number = _codecs.CODECS[name]
@@ -131,7 +131,7 @@ def test_damage_is_a_codec_error_or_goes_unseen_but_never_grows(data, name, draw
 
 @settings(max_examples=300, deadline=None)
 @given(st.binary(max_size=200))
-def test_pure_decoders_stand_any_bytes(data):
+def test_pure_decoders_handle_arbitrary_bytes(data):
     for decode in (
         lambda: lz4_block.decompress_block_pure(data, 1000),
         lambda: lz4_frame.decompress(data, 1000),
@@ -147,8 +147,8 @@ def test_pure_decoders_stand_any_bytes(data):
         pass
 
 
-def test_xxhash_vectors():
-    # From the specification's own sanity checks, and from python-xxhash.
+def test_xxhash_matches_test_vectors():
+    # From the specification's sanity checks and from python-xxhash.
     assert xxhash32.xxh32_pure(b"") == 0x02CC5D05
     assert xxhash32.xxh32_pure(b"", 0x9E3779B1) == 0x36B78AE7
     assert xxhash32.xxh32_pure(b"a") == 0x550D7456
@@ -156,13 +156,13 @@ def test_xxhash_vectors():
     assert xxhash32.xxh32_pure(b"Nobody inspects the spammish repetition") == 0xE2293B2F
 
 
-def test_snappy_is_framed_as_xerial_does_and_read_raw_too():
+def test_snappy_writes_xerial_framing_and_also_reads_raw_blocks():
     packed = snappy.compress(b"hello hello hello hello")
     assert packed.startswith(b"\x82SNAPPY\x00\x00\x00\x00\x01\x00\x00\x00\x01")
     assert snappy.decompress(snappy.compress_raw_pure(b"raw raw raw raw"), 100) == b"raw raw raw raw"
 
 
-def test_gzip_of_several_members_and_other_levels():
+def test_gzip_reads_multiple_members_and_rejects_bad_data():
     two = gzip.compress(b"one", 1) + gzip.compress(b"two", 9)
     assert gzip.decompress(two, 6) == b"onetwo"
     with pytest.raises(CodecError):
@@ -171,7 +171,7 @@ def test_gzip_of_several_members_and_other_levels():
         gzip.decompress(zlib.compress(b"not gzip"), 1000)
 
 
-def test_zstd_by_each_package():
+def test_zstd_round_trips_with_each_package():
     for name, find in (("zstandard", zstd._zstandard), ("cramjam", zstd._cramjam)):
         pytest.importorskip(name)
         pack, unpack = find()
@@ -182,7 +182,7 @@ def test_zstd_by_each_package():
                 unpack(packed, len(data) - 1)
 
 
-def test_a_codec_that_is_missing_names_its_extra(monkeypatch):
+def test_missing_codec_error_names_the_extra_to_install(monkeypatch):
     monkeypatch.setattr(zstd, "_found", None)
     for name in ("compression.zstd", "zstandard", "cramjam"):
         monkeypatch.setitem(sys.modules, name, None)
@@ -192,7 +192,7 @@ def test_a_codec_that_is_missing_names_its_extra(monkeypatch):
         _codecs.decompress(4, b"anything", 10)
 
 
-def test_names_and_numbers():
+def test_rejects_unknown_codec_names_and_numbers():
     assert _codecs.codec_number(None) == 0
     assert _codecs.compress(0, b"x") == b"x" == _codecs.decompress(0, b"x", 1)
     with pytest.raises(ValueError, match="brotli"):

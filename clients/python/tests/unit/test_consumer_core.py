@@ -1,4 +1,4 @@
-"""The consumer's core where everything goes wrong: leaders move, sessions are lost, coordinators refuse."""
+"""The consumer's core under faults: leader changes, lost sessions and coordinator errors."""
 
 import logging
 
@@ -36,7 +36,7 @@ TROUBLES = {
 @given(st.integers(0, 2**32), st.sampled_from(range(3)))
 @example(79608, 1)
 @example(83779, 0)
-def test_all_is_read_and_committed_whatever_goes_wrong(seed, way):
+def test_reads_and_commits_everything_despite_faults(seed, way):
     reader = Reader(seed, group_id="g", auto_commit_interval_ms=300, heartbeat_interval_ms=200, **WAYS[way])
     random, cluster = reader.world.random, reader.cluster
 
@@ -62,8 +62,8 @@ def test_all_is_read_and_committed_whatever_goes_wrong(seed, way):
     reader.poll_until(lambda: all(set(reader.offsets(p)) == set(range(ends[p])) for p in range(3)))
     for partition in range(3):
         offsets = reader.offsets(partition)
-        # What is read twice was lost in between, and may be left out by a commit that arrived late; but
-        # never is a record passed over that has not been read at all.
+        # A record may be read again after its partition was lost, and a late commit may skip that repeat.
+        # But no record is skipped before it has been read once.
         furthest = -1
         for offset in offsets:
             assert offset <= furthest + 1
@@ -76,7 +76,7 @@ def test_all_is_read_and_committed_whatever_goes_wrong(seed, way):
 
 @settings(max_examples=30, deadline=None)
 @given(st.integers(0, 2**32))
-def test_without_a_group_everything_comes_once_and_in_order(seed):
+def test_reads_each_record_once_and_in_order_without_a_group(seed):
     reader = Reader(seed, brokers=3)
     random, cluster = reader.world.random, reader.cluster
 
@@ -85,7 +85,7 @@ def test_without_a_group_everything_comes_once_and_in_order(seed):
 
     cluster.code = code
     cuts = ["cut before", "cut after", None, None, None, None]
-    # A first broker that hangs up at once may be anything; later it is one that goes down.
+    # Cut connections only after bootstrap: an immediate hangup would be reported as not being Kafka.
     cluster.trouble = lambda *_: random.choice(cuts) if reader.core.client.cluster.brokers else None
     reader.assign(0, 1, 2)
     for _ in range(20):
@@ -99,7 +99,7 @@ def test_without_a_group_everything_comes_once_and_in_order(seed):
     reader.close()
 
 
-def test_metadata_that_never_has_a_leader():
+def test_times_out_when_a_partition_never_gets_a_leader():
     reader = Reader(default_api_timeout_ms=2000)
     for each in reader.cluster.topics["t"]:
         each.leader = -1
@@ -107,7 +107,7 @@ def test_metadata_that_never_has_a_leader():
     assert reader.poll(30) == []
     tp = TopicPartition("t", 0)
     begin = reader.world.engine.now
-    with pytest.raises(errors.ClientTimeoutError, match="no leader of t-0"):
+    with pytest.raises(errors.ClientTimeoutError, match="no leader for t-0"):
         reader.world.run(reader.core.offsets({tp: -1}, 2.0))
     with pytest.raises(errors.ClientTimeoutError, match="the position of t-0 was not known"):
         reader.world.run(reader.core.position(tp, 2.0))
@@ -119,7 +119,7 @@ def test_metadata_that_never_has_a_leader():
 
 
 @pytest.mark.parametrize("api", ["Fetch", "ListOffsets"])
-def test_what_is_refused_is_raised_until_it_is_allowed(api):
+def test_raises_authorization_errors_until_access_is_granted(api):
     reader = Reader()
     reader.cluster.fill("t", 0, 5)
     reader.cluster.code = lambda asked: "TOPIC_AUTHORIZATION_FAILED" if asked == api else None
@@ -128,7 +128,7 @@ def test_what_is_refused_is_raised_until_it_is_allowed(api):
     for _ in range(3):
         with pytest.raises(errors.TopicAuthorizationFailedError, match="t-0"):
             reader.poll(60)
-    # Not as fast as it can be asked.
+    # The retries are rate limited.
     assert reader.world.engine.now - begin > 5
     reader.cluster.code = lambda api: None
     reader.poll_until(lambda: reader.offsets(0) == [0, 1, 2, 3, 4], 20)
@@ -137,7 +137,7 @@ def test_what_is_refused_is_raised_until_it_is_allowed(api):
 
 @pytest.mark.parametrize("way", WAYS)
 @pytest.mark.parametrize("code", ["GROUP_AUTHORIZATION_FAILED", "INVALID_GROUP_ID"])
-def test_a_group_that_does_not_want_us(way, code):
+def test_keeps_raising_after_the_group_rejects_the_member(way, code):
     reader = Reader(group_id="g", **way)
     reader.cluster.code = lambda api: code if api in ("JoinGroup", "ConsumerGroupHeartbeat") else None
     reader.subscribe("t")
@@ -148,17 +148,17 @@ def test_a_group_that_does_not_want_us(way, code):
     reader.close()
 
 
-def test_a_broker_without_the_consumer_protocol():
+def test_raises_if_the_broker_lacks_the_consumer_protocol():
     reader = Reader(group_id="g", group_protocol="consumer")
     for broker in reader.cluster.brokers.values():
         broker.versions[68] = (0, -1)
     reader.subscribe("t")
-    with pytest.raises(errors.IllegalStateError, match="group_protocol 'consumer' is not served"):
+    with pytest.raises(errors.IllegalStateError, match="does not support group_protocol 'consumer'"):
         reader.poll(60)
     reader.close()
 
 
-def test_positions_outside_of_the_log():
+def test_resets_a_position_that_is_out_of_range():
     reader = Reader(auto_offset_reset="latest")
     reader.cluster.fill("t", 0, 10)
     reader.assign(0)
@@ -169,7 +169,7 @@ def test_positions_outside_of_the_log():
     reader.close()
 
 
-def test_a_nearby_replica_is_read_and_given_up_when_it_fails():
+def test_reads_from_a_preferred_replica_until_it_fails():
     reader = Reader(client_rack="here", brokers=2)
     cluster, asked = reader.cluster, []
     cluster.fill("t", 0, 5)
@@ -201,7 +201,7 @@ def test_a_nearby_replica_is_read_and_given_up_when_it_fails():
 
 
 @pytest.mark.parametrize("way", WAYS)
-def test_commits_that_fail_say_so(way):
+def test_reports_failed_commits(way):
     reader = Reader(group_id="g", enable_auto_commit=False, **way)
     reader.cluster.fill("t", 0, 3)
     reader.subscribe("t")
@@ -217,33 +217,33 @@ def test_commits_that_fail_say_so(way):
     with pytest.raises(errors.CommitFailedError):
         reader.world.run(reader.core.commit(offsets, 10.0))
     reader.cluster.code = lambda api: None
-    with pytest.raises(errors.CommitFailedError, match="not in its group"):
+    with pytest.raises(errors.CommitFailedError, match="not currently a member of its group"):
         reader.world.run(reader.core.commit(offsets, 10.0))
     reader.poll_until(lambda: ("lost", 3) in reader.calls and reader.calls[-1][0] == "assigned")
-    # Meanwhile it was read again, for nothing had been committed.
+    # The records were read again because nothing had been committed.
     reader.poll_until(lambda: reader.offsets(0) == [0, 1, 2, 0, 1, 2])
-    told = []
-    reader.core.commit_later(offsets, lambda *answer: told.append(answer))
-    reader.world.run_until(lambda: told)
-    assert told == [(offsets, None)] and reader.cluster.committed["t", 0] == 3
+    results = []
+    reader.core.commit_later(offsets, lambda *answer: results.append(answer))
+    reader.world.run_until(lambda: results)
+    assert results == [(offsets, None)] and reader.cluster.committed["t", 0] == 3
     reader.core.commit_later(offsets, lambda *_: 1 / 0)
     reader.poll(1)
     reader.close()
 
 
-def test_commits_do_not_overtake_each_other():
+def test_commits_stay_in_order():
     reader = Reader(group_id="g", enable_auto_commit=False)
     reader.assign(0)
-    told = []
+    results = []
     for offset in range(20):
         offsets = {TopicPartition("t", 0): OffsetAndMetadata(offset)}
-        reader.core.commit_later(offsets, lambda given, error: told.append(error))
-    reader.world.run_until(lambda: len(told) == 20)
+        reader.core.commit_later(offsets, lambda given, error: results.append(error))
+    reader.world.run_until(lambda: len(results) == 20)
     assert [offset for _, _, offset in reader.cluster.commits] == list(range(20))
     reader.close()
 
 
-def test_a_target_that_shrinks_and_grows():
+def test_follows_a_target_assignment_that_shrinks_and_grows():
     reader = Reader(group_id="g", group_protocol="consumer")
     cluster = reader.cluster
     reader.subscribe("t")
@@ -256,7 +256,7 @@ def test_a_target_that_shrinks_and_grows():
     reader.close()
 
 
-def test_who_does_not_poll_leaves_and_comes_back():
+def test_member_that_stops_polling_leaves_and_rejoins():
     for way in WAYS:
         reader = Reader(group_id="g", max_poll_interval_ms=8000, **way)
         reader.subscribe("t")
@@ -267,7 +267,7 @@ def test_who_does_not_poll_leaves_and_comes_back():
         reader.close()
 
 
-def test_nobody_answers():
+def test_raises_no_brokers_error_when_unreachable():
     reader = Reader(request_timeout_ms=3000)
     reader.world.listeners.clear()
     reader.assign(0)
@@ -277,12 +277,12 @@ def test_nobody_answers():
     reader.close()
 
 
-def test_a_clock_that_jumps():
+def test_survives_clock_jumps():
     reader = Reader(group_id="g", heartbeat_interval_ms=1000, session_timeout_ms=10_000)
     reader.cluster.fill("t", 0, 5)
     reader.subscribe("t")
     reader.poll_until(lambda: len(reader.read) == 5)
-    # Forward by a day, as after a laptop's sleep; back is not possible, the engine does not take it.
+    # Jump forward a day, as after a laptop sleeps. The engine ignores the jump back.
     reader.world.engine.run(reader.world.engine.now + 86_400)
     reader.world.engine.run(0.0)
     reader.cluster.fill("t", 0, 5)
@@ -290,7 +290,7 @@ def test_a_clock_that_jumps():
     reader.close()
 
 
-def test_a_partition_without_a_leader_does_not_keep_the_others():
+def test_leaderless_partition_does_not_block_the_others():
     reader = Reader()
     reader.cluster.fill("t", 1, 5)
     reader.cluster.topics["t"][0].leader = -1
@@ -302,7 +302,7 @@ def test_a_partition_without_a_leader_does_not_keep_the_others():
     reader.close()
 
 
-def test_a_strange_assignor_is_told():
+def test_reports_errors_from_a_custom_assignor():
     class Strange(RangeAssignor):
         def assign_by_rack(self, members, counts, racks):
             raise KeyError("who is that?")
@@ -315,7 +315,7 @@ def test_a_strange_assignor_is_told():
     reader.close()
 
 
-def test_what_is_raised_again_and_again_does_not_grow():
+def test_traceback_does_not_grow_when_an_error_is_raised_repeatedly():
     reader = Reader(group_id="g")
     reader.cluster.code = lambda api: "GROUP_AUTHORIZATION_FAILED" if api == "JoinGroup" else None
     reader.subscribe("t")

@@ -1,4 +1,4 @@
-"""What is generated is not stale."""
+"""Generated code and docs are up to date."""
 
 import subprocess
 import sys
@@ -10,6 +10,6 @@ TOOLS = Path(__file__).resolve().parents[2] / "tools"
 
 
 @pytest.mark.parametrize("tool", ["twins.py", "asyncio_methods.py", "reference.py"])
-def test_not_stale(tool):
+def test_generated_files_are_up_to_date(tool):
     done = subprocess.run([sys.executable, str(TOOLS / tool), "--check"], capture_output=True, text=True)
     assert done.returncode == 0, done.stderr

@@ -1,4 +1,4 @@
-"""Calls that are given up in the middle: by Ctrl-C, by a cancelled task, by another rebalance."""
+"""Calls that are interrupted by Ctrl-C, task cancellation or a rebalance."""
 
 import pytest
 from readers import Reader
@@ -15,7 +15,7 @@ WAYS = [
 
 
 @pytest.mark.parametrize("way", WAYS)
-def test_a_rebalance_is_told_though_the_poll_before_was_cancelled(way):
+def test_listener_is_called_even_if_the_previous_poll_was_canceled(way):
     reader = Reader(group_id="g", **way)
     reader.cluster.fill("t", 0, 3)
     reader.subscribe("t")
@@ -23,7 +23,7 @@ def test_a_rebalance_is_told_though_the_poll_before_was_cancelled(way):
     core, engine = reader.core, reader.world.engine
     reader.cluster.members.clear()
     reader.world.run_until(lambda: core._gates.first(), 60)
-    # As asyncio.wait_for(consumer.poll(...), ...) does when its time is over.
+    # Simulates a timeout in asyncio.wait_for(consumer.poll(...), ...).
     polling = engine.spawn(core.next_gate())
     engine.run(engine.now)
     polling.cancel()
@@ -34,7 +34,7 @@ def test_a_rebalance_is_told_though_the_poll_before_was_cancelled(way):
     reader.close()
 
 
-def test_a_commit_that_is_cut_short_does_not_end_the_rebalance():
+def test_canceled_commit_does_not_abort_the_rebalance():
     reader = Reader(group_id="g", partition_assignment_strategy=["range"], auto_commit_interval_ms=10**6)
     reader.cluster.fill("t", 0, 3)
     reader.subscribe("t")
@@ -54,7 +54,7 @@ def test_a_commit_that_is_cut_short_does_not_end_the_rebalance():
     reader.close()
 
 
-def test_a_listener_may_ask_for_positions():
+def test_listener_can_ask_for_positions():
     reader = Reader(group_id="g")
     reader.cluster.fill("t", 0, 3)
     reader.cluster.committed["t", 0] = 2
@@ -69,7 +69,7 @@ def test_a_listener_may_ask_for_positions():
     reader.close()
 
 
-def test_what_was_asked_for_before_a_rebalance_is_not_taken_after_it():
+def test_ignores_a_fetch_response_from_before_a_rebalance():
     reader = Reader(group_id="g", heartbeat_interval_ms=200, topics={"t": 1}, **WAYS[0])
     cluster, core, leader = reader.cluster, reader.core, reader.cluster.brokers[1]
     cluster.fill("t", 0, 3)
@@ -77,7 +77,7 @@ def test_what_was_asked_for_before_a_rebalance_is_not_taken_after_it():
 
     def fetch(broker, request, version):
         if not late and any(each.fetch_offset == 3 for topic in request.topics for each in topic.partitions):
-            # A long poll at the end; more comes while the group rebalances.
+            # A long poll at the end of the log. More records arrive during the rebalance.
             late.append(len(leader.asked))
             cluster.fill("t", 0, 3)
         return own(broker, request, version)
@@ -104,8 +104,8 @@ def test_what_was_asked_for_before_a_rebalance_is_not_taken_after_it():
     reader.close()
 
 
-def test_ctrl_c_while_records_are_decoded_loses_none():
-    """In a notebook the consumer is used again afterwards; elsewhere close() commits what was handed out."""
+def test_ctrl_c_during_decoding_loses_no_records():
+    """A notebook reuses the consumer afterward, and elsewhere close() commits its positions."""
     reader = Reader(group_id="g", value_deserializer=lambda value: stop(value), topics={"t": 2})
     for partition in range(2):
         reader.cluster.fill("t", partition, 20)
@@ -124,14 +124,14 @@ def test_ctrl_c_while_records_are_decoded_loses_none():
         except KeyboardInterrupt:
             interrupted += 1
             reader.core.rewind()
-        # What a commit would say.
+        # These are the positions that a commit would store.
         assert all((each.position or 0) == len(reader.offsets(each.partition)) for each in reader.core.order)
     assert interrupted == 2
     assert [reader.offsets(p) for p in range(2)] == [list(range(20))] * 2
     reader.close()
 
 
-def test_a_commit_that_is_given_up_in_the_queue_lets_the_next_through():
+def test_canceling_a_queued_commit_unblocks_the_next():
     reader = Reader(group_id="g", enable_auto_commit=False)
     reader.assign(0)
     core, engine = reader.core, reader.world.engine
@@ -146,7 +146,7 @@ def test_a_commit_that_is_given_up_in_the_queue_lets_the_next_through():
 
 
 @pytest.mark.parametrize("way", WAYS)
-def test_closing_does_not_wait_long_for_brokers_that_are_silent(way):
+def test_close_does_not_wait_long_for_unresponsive_brokers(way):
     reader = Reader(group_id="g", **way)
     reader.cluster.fill("t", 0, 3)
     reader.subscribe("t")
@@ -160,8 +160,8 @@ def test_closing_does_not_wait_long_for_brokers_that_are_silent(way):
     assert reader.world.engine.now - began <= 10
 
 
-class Ringing(list):
-    """Headers upon whose reading a signal comes, or a finalizer runs."""
+class InterruptingHeaders(list):
+    """Headers that run a callback when they're read, simulating a signal handler or finalizer."""
 
     def __init__(self, then):
         super().__init__([("name", b"value")])
@@ -173,25 +173,25 @@ class Ringing(list):
         return super().__iter__()
 
 
-def test_a_record_may_be_sent_while_another_is_being_put_into_its_batch():
+def test_send_can_be_reentered_while_a_record_is_being_appended():
     rig = Rig(topics={"t": 1})
     rig.learn()
     accumulator = rig.core.accumulator
     part = accumulator.part("t", 0)
     rig.send(0, 0)
     with accumulator.lock:
-        assert accumulator.try_append(part, 1_000, None, b"2", Ringing(lambda: rig.send(1, 0)))
+        assert accumulator.try_append(part, 1_000, None, b"2", InterruptingHeaders(lambda: rig.send(1, 0)))
     rig.flush()
     assert rig.logs() == [[0, 1, 2]] and accumulator.used == 0
 
 
-def test_a_send_that_is_interrupted_leaves_no_empty_batch():
+def test_interrupted_send_leaves_no_empty_batch():
     rig = Rig(topics={"t": 1})
     rig.learn()
     accumulator = rig.core.accumulator
     part = accumulator.part("t", 0)
     with pytest.raises(KeyboardInterrupt), accumulator.lock:
-        accumulator.try_append(part, 1_000, None, b"0", Ringing(press))
+        accumulator.try_append(part, 1_000, None, b"0", InterruptingHeaders(press))
     rig.flush()
     rig.send(1, 0)
     rig.flush()

@@ -1,4 +1,4 @@
-"""What programs written for kafka-python and aiokafka rely on: arguments by name and position, offsets, None."""
+"""Compatibility with kafka-python and aiokafka: argument names and order, offset types, and None values."""
 
 import asyncio
 import inspect
@@ -12,7 +12,7 @@ from gofka._core.cluster import PartitionInfo, TopicInfo
 from gofka.errors import ConfigurationError, SerializationError
 from gofka.records import ConsumerGroupMetadata
 
-#: Arguments of kafka-python 3.0.13, for methods that docs/python/migration.md doesn't list as different.
+#: Arguments in kafka-python 3.0.13, for methods that docs/python/migration.md doesn't list as different.
 KAFKA_PYTHON = {
     Producer: {
         "send": "topic value key headers partition timestamp_ms",
@@ -53,7 +53,7 @@ KAFKA_PYTHON = {
         "unsubscribe": "",
     },
 }
-#: The same of aiokafka 0.15.0.
+#: Arguments in aiokafka 0.15.0.
 AIOKAFKA = {
     aio.Producer: {
         "start": "",
@@ -105,12 +105,12 @@ def test_offsets_may_be_numbers_pairs_or_named_tuples():
 
 
 @pytest.mark.parametrize("offset", [-1, "5", None, True, 1.5, (), (5, 6), OffsetAndMetadata(-1)])
-def test_other_offsets_are_refused(offset):
+def test_rejects_other_offset_types(offset):
     with pytest.raises(ConfigurationError, match="offset"):
         offsets_of({TopicPartition("t", 0): offset})
 
 
-def test_a_group_has_a_name_or_metadata():
+def test_accepts_a_group_id_or_group_metadata():
     metadata = ConsumerGroupMetadata("g", 3, "m")
     assert group_of("g", None) == group_of(None, ConsumerGroupMetadata("g"))
     assert group_of(None, metadata) is metadata
@@ -130,7 +130,7 @@ def refuse(given):
 
 
 def waiting(future):
-    """Key and value as they will be sent."""
+    """Return the keys and values in the future's batch."""
     batch = future._batch
     from gofka._core.record_batch import batches, seal
 
@@ -138,7 +138,7 @@ def waiting(future):
     return [(record.key, record.value) for record in sealed.records("t", 0)]
 
 
-def test_none_is_sent_without_a_serializer(silent):
+def test_none_bypasses_the_serializer(silent):
     producer = knowing_a_topic(
         Producer(bootstrap_servers=silent, key_serializer=refuse, value_serializer=refuse, linger_ms=60_000)
     )
@@ -155,14 +155,14 @@ def test_none_is_sent_without_a_serializer(silent):
     asyncio.run(run())
 
 
-def test_a_partition_in_the_place_of_headers_is_refused(silent):
+def test_rejects_a_partition_passed_as_headers(silent):
     with knowing_a_topic(Producer(bootstrap_servers=silent)) as producer:
         for partition in (0, 1):
             with pytest.raises(SerializationError, match="headers must be pairs"):
                 producer.send("t", b"value", b"key", partition)
 
 
-def test_the_first_transaction_takes_over_the_transactional_id(silent):
+def test_first_transaction_calls_init_transactions(silent):
     with Producer(bootstrap_servers=silent, transactional_id="x") as producer:
         calls = []
 
@@ -177,7 +177,7 @@ def test_the_first_transaction_takes_over_the_transactional_id(silent):
         assert calls == ["init"]
 
 
-def test_clients_and_futures_can_be_read(silent):
+def test_clients_and_futures_have_a_readable_repr(silent):
     producer = knowing_a_topic(
         Producer(bootstrap_servers=silent, client_id="me", transactional_id=None, linger_ms=60_000)
     )
@@ -208,12 +208,12 @@ def public_classes():
     for module in (gofka, aio, admin, errors, partitioners, records, assignors):
         for name in dir(module):
             kind = getattr(module, name)
-            # Applications derive their listener from it, and name that themselves.
+            # Skip RebalanceListener, which applications subclass.
             if name[0] != "_" and inspect.isclass(kind) and kind is not gofka.RebalanceListener:
                 if kind.__module__.startswith("gofka") and not name.endswith(("Core", "Shell", "ShownOptions")):
                     yield kind
 
 
 @pytest.mark.parametrize("kind", sorted(set(public_classes()), key=str), ids=lambda kind: kind.__name__)
-def test_no_public_class_prints_as_an_address_in_memory(kind):
+def test_no_public_class_uses_the_default_repr(kind):
     assert kind.__repr__ is not object.__repr__

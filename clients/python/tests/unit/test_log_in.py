@@ -1,4 +1,4 @@
-"""Logging in, in a world in memory: mechanisms, wrong passwords, tokens, brokers that hang up."""
+"""SASL in the simulated world: mechanisms, wrong passwords, tokens and disconnects."""
 
 import pytest
 
@@ -25,7 +25,7 @@ def sasl_client(world, **options):
     return world.client(**options)
 
 
-def test_logging_in(world):
+def test_logs_in_with_plain(world):
     cluster = Cluster(world)
     said = []
     handshake, authenticate = SaslHandshakeRequest.response, SaslAuthenticateRequest.response
@@ -46,10 +46,10 @@ def test_logging_in(world):
     before = world.connects
     world.run(world.engine.sleep(5))
     world.run(client.ask(1, MetadataRequest([])))
-    assert world.connects > before, "a session that ends is replaced before"
+    assert world.connects > before, "a session is replaced before it expires"
 
 
-def test_a_wrong_password_is_told_at_once(world):
+def test_wrong_password_fails_immediately(world):
     cluster = Cluster(world)
     cluster.overrides = {
         "SaslHandshake": lambda *_: SaslHandshakeRequest.response(0, ["PLAIN"]),
@@ -61,7 +61,7 @@ def test_a_wrong_password_is_told_at_once(world):
     assert caught.value.fatal and world.engine.now < 1
 
 
-def test_a_mechanism_that_is_not_enabled(world):
+def test_disabled_mechanism_error_lists_the_enabled_ones(world):
     cluster = Cluster(world)
     cluster.overrides = {
         "SaslHandshake": lambda *_: SaslHandshakeRequest.response(33, ["SCRAM-SHA-512"])
@@ -71,7 +71,7 @@ def test_a_mechanism_that_is_not_enabled(world):
         world.run(client.ask_any(MetadataRequest([])))
 
 
-def test_a_token_callback(world):
+def test_gets_tokens_from_the_provider(world):
     cluster = Cluster(world)
     said = []
 
@@ -96,7 +96,7 @@ def test_a_token_callback(world):
         world.run(client.ask_any(MetadataRequest([])))
 
 
-def test_logging_in_by_a_delegation_token(world):
+def test_logs_in_with_a_delegation_token(world):
     cluster = Cluster(world)
     said = []
 
@@ -114,7 +114,7 @@ def test_logging_in_by_a_delegation_token(world):
     assert said[0].endswith(b",tokenauth=true")
 
 
-def test_a_broker_that_hangs_up_on_a_log_in(world):
+def test_disconnect_during_the_first_login_is_an_authentication_error(world):
     cluster = Cluster(world)
     cluster.overrides = {
         "SaslHandshake": lambda *_: SaslHandshakeRequest.response(0, ["PLAIN"]),
@@ -126,8 +126,8 @@ def test_a_broker_that_hangs_up_on_a_log_in(world):
 
 
 @pytest.mark.parametrize("mechanism", ["PLAIN", "OAUTHBEARER"])
-def test_who_was_let_in_before_tries_again(world, mechanism):
-    """A broker that restarts hangs up in the middle; whoever gives tokens has bad days."""
+def test_retries_login_failures_after_an_earlier_success(world, mechanism):
+    """A restarting broker hangs up mid-login, and a token provider can fail temporarily."""
     cluster = Cluster(world)
     cluster.overrides = {
         "SaslHandshake": lambda *_: SaslHandshakeRequest.response(0, [mechanism]),

@@ -1,4 +1,4 @@
-"""Message formats 0 and 1: what Kafka's own classes wrote, read as Kafka reads it."""
+"""Message formats 0 and 1, using data that Kafka's own classes wrote and read."""
 
 import base64
 import gzip
@@ -34,7 +34,7 @@ every_set = pytest.mark.parametrize("recorded", SETS, ids=name_of)
 
 
 @every_set
-def test_reads_what_kafka_reads(recorded):
+def test_decodes_the_same_records_as_kafka(recorded):
     found = []
     for each in batches(unpacked(recorded["bytes"])):
         found.extend(each.records("t", 3))
@@ -52,7 +52,7 @@ def test_reads_what_kafka_reads(recorded):
 
 
 @every_set
-def test_a_partition_continues_from_any_offset_and_into_newer_batches(recorded):
+def test_reads_from_any_offset_and_continues_into_newer_batches(recorded):
     data = unpacked(recorded["bytes"])
     expected = [(each["offset"], unpacked(each["value"])) for each in recorded["records"]]
     for at in (0, 101, 103, 201, 230):
@@ -71,14 +71,14 @@ def test_the_position_moves_past_every_complete_message(recorded):
 
 
 @every_set
-def test_damage_is_reported(recorded):
+def test_reports_corruption(recorded):
     data = bytearray(unpacked(recorded["bytes"]))
     data[-3] ^= 1
     with pytest.raises(CorruptBatchError, match="checksum"):
         drain(partition(bytes(data)))
 
 
-def test_a_deserializer_that_fails_names_the_offset():
+def test_deserializer_error_names_the_offset():
     read = AssignedPartition(TopicPartition("t", 0))
     read.seek(0)
     data, next_offset, epoch = whole_batches(memoryview(unpacked(a_set(1, "gzip")["bytes"])), 0)

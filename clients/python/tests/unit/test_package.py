@@ -1,4 +1,4 @@
-"""What people see of the package before they use it."""
+"""The package's exports, help text and metadata."""
 
 from __future__ import annotations
 
@@ -14,7 +14,7 @@ ROOT = Path(__file__).parents[2]
 
 
 @pytest.mark.parametrize("package", ["gofka", "gofka.aio"])
-def test_a_star_import_brings_the_classes(package: str) -> None:
+def test_star_import_includes_the_client_classes(package: str) -> None:
     names: Dict[str, object] = {}
     exec(f"from {package} import *", names)
     assert {"Producer", "Consumer", "Admin"} <= names.keys()
@@ -26,7 +26,7 @@ def test_help_shows_the_classes_with_their_options() -> None:
         assert name in text
 
 
-def test_the_licence_is_named_and_packed() -> None:
+def test_license_is_declared_and_packaged() -> None:
     project = (ROOT / "pyproject.toml").read_text()
     assert 'license = "Apache-2.0"' in project
     assert 'license-files = ["LICENSE"]' in project

@@ -1,4 +1,4 @@
-"""One partition of a consumer: decoded lazily, aborted transactions left out, damage and bad records raised."""
+"""A consumer's partition: lazy decoding, aborted transactions, corrupt batches and deserializer errors."""
 
 import pytest
 from hypothesis import given
@@ -42,7 +42,7 @@ def drain(given, filters=False, most=1000, key=None, value=None):
     return found
 
 
-def test_batches_in_order_and_from_the_middle():
+def test_returns_records_in_order_from_any_position():
     batches = [batch(0, [b"a", b"b"]), batch(5, [b"c"])]
     assert drain(partition(*batches)) == [(0, b"a"), (1, b"b"), (5, b"c")]
     middle = partition(*batches, at=1)
@@ -50,7 +50,7 @@ def test_batches_in_order_and_from_the_middle():
     assert middle.position == 6 and middle.buffered == 0
 
 
-def test_what_is_cut_off_is_left_for_the_next_fetch():
+def test_leaves_a_partial_batch_for_the_next_fetch():
     whole, cut = batch(0, [b"a"]), batch(1, [b"b" * 50])
     for size in range(len(cut)):
         data, next_offset, epoch = whole_batches(memoryview(whole + cut[:size]), 0)
@@ -58,7 +58,7 @@ def test_what_is_cut_off_is_left_for_the_next_fetch():
     assert whole_batches(memoryview(b""), 7) == (b"", 7, -1)
 
 
-def test_aborted_transactions_are_left_out():
+def test_skips_aborted_transactions():
     batches = [
         batch(0, [b"plain"]),
         batch(1, [b"aborted 1"], 1, TRANSACTIONAL),
@@ -82,8 +82,8 @@ steps = st.lists(st.tuples(st.integers(1, 3), st.sampled_from(["write", "write",
 
 
 @given(steps)
-def test_only_committed_records_whatever_the_order(steps):
-    """Transactions of three producers, interleaved; a model says which records count."""
+def test_returns_only_committed_records_for_any_interleaving(steps):
+    """Interleaves the transactions of three producers, and compares the result with a model."""
     batches, aborted, expected, written = [], [], [], {}
     for producer, step in [*steps, (1, "commit"), (2, "commit"), (3, "commit")]:
         offset = len(batches)
@@ -100,7 +100,7 @@ def test_only_committed_records_whatever_the_order(steps):
     assert drain(partition(*batches, aborted=aborted), filters=True) == sorted(expected)
 
 
-def test_damage_is_raised_and_read_again():
+def test_raises_for_a_corrupt_batch_and_refetches_it():
     good, bad = batch(0, [b"a"]), bytearray(batch(1, [b"b"]))
     bad[-1] ^= 1
     damaged = partition(good, bytes(bad))
@@ -121,7 +121,7 @@ def test_damage_is_raised_and_read_again():
             whole_batches(memoryview(junk), 0)
 
 
-def test_a_batch_that_was_unstuck_is_not_skipped():
+def test_unstick_does_not_skip_the_corrupt_batch():
     bad = bytearray(batch(1, [b"b"]))
     bad[-1] ^= 1
     damaged = partition(batch(0, [b"a"]), bytes(bad), batch(2, [b"c"]))
@@ -134,7 +134,7 @@ def test_a_batch_that_was_unstuck_is_not_skipped():
     assert damaged.position == 1
 
 
-def test_a_deserializer_that_raises_hands_out_what_stands_before():
+def test_returns_the_records_before_a_deserializer_error():
     values = partition(batch(0, [b"1", b"2", b"x", b"4"]))
     assert values.fill(None, int, False, True)
     assert [r.value for r in values.take(9)] == [1, 2]
@@ -151,7 +151,7 @@ def test_a_deserializer_that_raises_hands_out_what_stands_before():
     assert first.position == 0
 
 
-def test_lag_counts_to_what_may_be_read():
+def test_lag_respects_the_isolation_level():
     one = partition(batch(0, [b"a"]))
     assert one.lag(False) is None
     one.high_watermark, one.last_stable_offset = 10, 5

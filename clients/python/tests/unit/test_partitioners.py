@@ -1,4 +1,4 @@
-"""Partitioners: Java's vectors, librdkafka's, and what custom ones may look like."""
+"""Partitioners: compatibility with Java and librdkafka, and custom partitioners."""
 
 import zlib
 
@@ -11,7 +11,7 @@ from gofka.partitioners import PARTITIONERS, Partitioner, make_partitioner, murm
 ALL = list(range(7))
 
 
-# Kafka's UtilsTest.testMurmur2.
+# Vectors from Kafka's UtilsTest.testMurmur2.
 @pytest.mark.parametrize(
     "text, signed",
     [
@@ -23,12 +23,12 @@ ALL = list(range(7))
         ("abc", 479470107),
     ],
 )
-def test_murmur2_as_java(text, signed):
+def test_murmur2_matches_java(text, signed):
     assert murmur2(text.encode()) == signed & 0xFFFFFFFF
 
 
 @given(st.binary(max_size=50), st.sampled_from(sorted(PARTITIONERS)))
-def test_keys_stay_where_they_are(key, name):
+def test_same_key_always_maps_to_the_same_partition(key, name):
     if name in ("sticky", "round_robin") or (name == "consistent_random" and not key):
         return
     one, other = make_partitioner(name), make_partitioner(name)
@@ -56,20 +56,20 @@ def test_sticky_ignores_keys_and_partitions_without_a_leader():
     assert sticky.partition("other", None, [0], []) == 0
 
 
-def test_round_robin():
+def test_round_robin_cycles_through_available_partitions():
     one = make_partitioner("round_robin")
     assert [one.partition("t", b"k", [0, 1, 2], [0, 1, 2]) for _ in range(4)] == [0, 1, 2, 0]
     assert [one.partition("u", None, [0, 1, 2], [1, 2]) for _ in range(3)] == [1, 2, 1]
 
 
-def test_consistent_as_librdkafka():
+def test_consistent_matches_librdkafka():
     assert make_partitioner("consistent").partition("t", b"k", ALL, ALL) == zlib.crc32(b"k") % 7
     assert make_partitioner("consistent").partition("t", None, ALL, ALL) == 0
     random = make_partitioner("consistent_random")
     assert {random.partition("t", None, ALL, [2, 4]) for _ in range(100)} == {2, 4}
 
 
-def test_custom_ones():
+def test_accepts_custom_functions_and_objects():
     given = []
 
     def function(key, partitions, available):

@@ -1,4 +1,4 @@
-"""What is read by columns is what is read field by field, or is left to that."""
+"""The columnar decoder either matches the field-by-field decoder or defers to it."""
 
 import random as random_module
 
@@ -14,7 +14,7 @@ BASE = 1_700_000_000_000
 
 
 def body(records):
-    """Of (offset delta, time delta, key, value, headers)."""
+    """Encode records given as (offset delta, time delta, key, value, headers)."""
     return b"".join(record_batch.encode_record(*record) for record in records)
 
 
@@ -48,7 +48,7 @@ def alike(count, size=100, key=None, time=0):
     return [(i, time, key, bytes([i % 256]) * size, []) for i in range(count)]
 
 
-def test_records_of_one_shape():
+def test_decodes_records_with_identical_layouts():
     for count in (1, 6, 63, 64, 65, 1000, 8192, 8193, 20_000):
         assert is_plain(alike(count, 10))
     for size in (0, 1, 50, 60, 63, 64, 100, 8000):
@@ -57,7 +57,7 @@ def test_records_of_one_shape():
                 assert is_plain(alike(70, size, key, time))
 
 
-def test_what_is_not_plain_is_read_field_by_field():
+def test_falls_back_for_records_that_are_not_plain():
     plain = alike(80)
     assert is_plain(plain)
     for other in [
@@ -72,10 +72,10 @@ def test_what_is_not_plain_is_read_field_by_field():
         assert not is_plain([*plain[:40], other, *plain[41:]]), other
 
 
-def test_keys_that_are_there_and_not():
+def test_decodes_a_mix_of_null_and_non_null_keys():
     records = [(i, 0, b"" if i % 3 else None, b"v", []) for i in range(100)]
     assert is_plain(records)
-    # As long as the others, but of another shape.
+    # Records with equal lengths but different layouts.
     assert is_plain([(i, 0, b"kk" if i % 3 else None, b"v" if i % 3 else b"vvv", []) for i in range(100)])
 
 
@@ -96,7 +96,7 @@ sizes = st.integers(0, 200) | st.sampled_from([62, 63, 64, 8191, 8192])
     ),
     st.integers(1, 3),
 )
-def test_any_records(shapes, repeated):
+def test_both_decoders_agree_on_arbitrary_records(shapes, repeated):
     shapes = [shape for shape in shapes for _ in range(repeated)]
     is_plain(
         [
@@ -114,7 +114,7 @@ def test_any_records(shapes, repeated):
 
 @settings(deadline=None, max_examples=300)
 @given(st.randoms(use_true_random=False), st.booleans(), st.sampled_from([None, b"key"]))
-def test_damaged_records_are_never_read_otherwise(random, are_alike, key):
+def test_both_decoders_agree_on_corrupt_records(random, are_alike, key):
     count = random.choice([8, 66, 90])
     records = [
         (i, 0, key, bytes(20 if are_alike else random.randrange(90)), []) for i in range(count)
@@ -126,14 +126,14 @@ def test_damaged_records_are_never_read_otherwise(random, are_alike, key):
     try:
         expected = field_by_field(batch)
     except CorruptBatchError as error:
-        with pytest.raises(CorruptBatchError) as told:
+        with pytest.raises(CorruptBatchError) as caught:
             batch.records("t", 0)
-        assert str(told.value) == str(error)
+        assert str(caught.value) == str(error)
     else:
         assert batch.records("t", 0) == expected
 
 
-def test_from_an_offset_on_with_deserializers():
+def test_applies_the_start_offset_and_deserializers():
     batch = batch_of(body(alike(100, 10, b"7")), 100)
     records = batch.records("t", 0, 30, int, len)
     assert [record.offset for record in records] == list(range(30, 100))
@@ -147,13 +147,13 @@ def test_from_an_offset_on_with_deserializers():
         batch.records("t", 0, 30, None, refuse)
 
 
-def test_a_record_longer_than_it_may_say():
+def test_rejects_an_oversized_record_length():
     first = varint.encode(1 << 20) + body(alike(1))[1:]
     with pytest.raises(CorruptBatchError):
         batch_of(first + body(alike(9)), 10).records("t", 0)
 
 
-def test_shapes_are_bounded():
+def test_layout_cache_is_bounded():
     random = random_module.Random(1)
     for _ in range(60):
         records = [

@@ -1,4 +1,4 @@
-"""Record batches: those that Kafka's own code wrote, and what is made here read again."""
+"""Record batches: decoding batches written by Kafka, and round trips."""
 
 import base64
 import gzip
@@ -34,7 +34,7 @@ def has_zstd():
     return True
 
 
-def test_what_kafka_wrote_is_what_is_read():
+def test_decodes_batches_written_by_kafka():
     seen = set()
     for line in kafkas_batches():
         data, expected = bytes.fromhex(line["hex"]), line["json"]
@@ -57,8 +57,8 @@ def test_what_kafka_wrote_is_what_is_read():
                 assert record.timestamp == expected["maxTimestamp"]
             assert record.key == unpacked(other["key"])
             assert record.value == unpacked(other["value"])
-            told = [(each["key"], unpacked(each["value"])) for each in other["headers"]]
-            assert list(record.headers) == told
+            expected_headers = [(each["key"], unpacked(each["value"])) for each in other["headers"]]
+            assert list(record.headers) == expected_headers
         if batch.is_control and len(records) == 1:
             assert batch.control_type() == int.from_bytes(records[0].key[2:4], "big")
     assert {0, 1, 2, 3} <= seen
@@ -75,7 +75,7 @@ records = st.tuples(
 
 @settings(deadline=None, max_examples=60)
 @given(st.lists(records, min_size=1, max_size=40), st.sampled_from([0, 1, 2, 3]))
-def test_what_is_written_is_read_again(given_records, codec):
+def test_round_trips_records(given_records, codec):
     base = given_records[0][0]
     payload = b"".join(
         record_batch.encode_record(i, timestamp - base, key, value, headers)
@@ -98,7 +98,7 @@ def test_what_is_written_is_read_again(given_records, codec):
 
 @settings(deadline=None, max_examples=200)
 @given(st.lists(records, min_size=1, max_size=5), st.data())
-def test_damage_is_found(given_records, data):
+def test_detects_corruption(given_records, data):
     base = given_records[0][0]
     payload = b"".join(
         record_batch.encode_record(i, timestamp - base, key, value, headers)
@@ -109,7 +109,7 @@ def test_damage_is_found(given_records, data):
     sealed[at] ^= data.draw(st.integers(1, 255))
     with pytest.raises(CorruptBatchError):
         list(record_batch.batches(sealed))
-    # Without the checksum the walk must still end in records or in the one error.
+    # Without the checksum, decoding must still either succeed or raise CorruptBatchError.
     try:
         for batch in record_batch.batches(sealed, check_crcs=False):
             if batch.codec == 0:
@@ -118,7 +118,7 @@ def test_damage_is_found(given_records, data):
         pass
 
 
-def test_deserializers_are_called_once_and_named_when_they_raise():
+def test_applies_deserializers_and_locates_their_errors():
     payload = record_batch.encode_record(0, 0, b"k", b"v", [])
     sealed = record_batch.seal(payload, 1, 5, 5)
     [batch] = record_batch.batches(sealed)
@@ -128,13 +128,13 @@ def test_deserializers_are_called_once_and_named_when_they_raise():
         batch.records("t", 0, 0, None, lambda data: 1 / 0)
 
 
-def test_crc32c_is_the_loops():
+def test_crc32c_matches_the_check_value():
     assert crc32c_python(b"123456789") == crc32c(b"123456789") == 0xE3069283
 
 
 @settings(deadline=None, max_examples=200)
 @given(st.integers(0, 70_000), st.randoms(use_true_random=False))
-def test_crc32c_of_any_length(size, random):
+def test_crc32c_matches_the_byte_loop_for_any_length(size, random):
     data = random.getrandbits(8 * size).to_bytes(size, "little") if size else b""
     assert crc32c_python(data) == _loop(data, 0xFFFFFFFF) ^ 0xFFFFFFFF
     assert crc32c_python(memoryview(data)) == crc32c(data)

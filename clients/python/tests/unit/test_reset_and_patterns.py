@@ -1,4 +1,4 @@
-"""Where reading begins by age, and topics that the broker looks for."""
+"""auto_offset_reset by duration, and subscription patterns that the broker matches."""
 
 import pytest
 from readers import Reader
@@ -7,7 +7,7 @@ from gofka import SubscriptionPattern, errors
 from gofka._core.offset_reset import duration_ms, make_reset
 
 
-def test_durations():
+def test_parses_iso_8601_durations():
     read = {
         "PT0S": 0,
         "PT1H": 3_600_000,
@@ -20,7 +20,7 @@ def test_durations():
         assert duration_ms(text) is None, text
 
 
-def test_policies():
+def test_parses_reset_policies():
     assert make_reset("none") is None
     assert [make_reset(each)(5) for each in ("earliest", "latest")] == [-2, -1]
     assert make_reset("by_duration:PT1S")(5_000) == 4_000
@@ -31,14 +31,14 @@ def test_policies():
 
 
 def aged(reader, found):
-    """Asks for times are answered by what `found` says; else as ever."""
+    """Make timestamp lookups return the offset `found`. Other lookups are unchanged."""
     cluster, asked = reader.cluster, []
     original = cluster.list_offsets
 
     def list_offsets(broker, request, version):
         answer = original(broker, request, version)
-        for topic, told in zip(request.topics, answer.topics):
-            for each, partition in zip(topic.partitions, told.partitions):
+        for topic, result in zip(request.topics, answer.topics):
+            for each, partition in zip(topic.partitions, result.partitions):
                 asked.append(each.timestamp)
                 if each.timestamp >= 0:
                     partition.offset = found
@@ -48,7 +48,7 @@ def aged(reader, found):
     return asked
 
 
-def test_a_position_by_age():
+def test_by_duration_starts_at_the_first_recent_record():
     reader = Reader(auto_offset_reset="by_duration:PT1H")
     reader.cluster.fill("t", 0, 10)
     asked = aged(reader, 6)
@@ -58,7 +58,7 @@ def test_a_position_by_age():
     reader.close()
 
 
-def test_nothing_is_as_young():
+def test_by_duration_starts_at_the_end_without_recent_records():
     reader = Reader(auto_offset_reset="by_duration:PT1H")
     reader.cluster.fill("t", 0, 10)
     asked = aged(reader, -1)
@@ -70,7 +70,7 @@ def test_nothing_is_as_young():
     reader.close()
 
 
-def test_a_pattern_for_the_broker():
+def test_sends_the_subscription_pattern_to_the_broker():
     reader = Reader(topics={"a1": 1, "a2": 2}, group_id="g", group_protocol="consumer")
     cluster, said = reader.cluster, []
     original = cluster.consumer_group_heartbeat
@@ -85,14 +85,14 @@ def test_a_pattern_for_the_broker():
     reader.poll_until(lambda: reader.offsets(1, "a2") == [0, 1, 2])
     assert said[0] == ([], "a.")
     assert set(said[1:]) <= {(None, None)}
-    # Topics by name take its place.
+    # Subscribing by name clears the pattern.
     reader.world.run(reader.core.subscribe(["a1"], None))
     reader.poll_until(lambda: (["a1"], "") in [(names and list(names), regex) for names, regex in said])
     reader.close()
 
 
 @pytest.mark.parametrize("options", [{}, {"group_id": "g"}])
-def test_a_pattern_for_a_broker_that_does_not_share_out(options):
+def test_subscription_pattern_requires_the_consumer_protocol(options):
     reader = Reader(**options)
     with pytest.raises(errors.IllegalStateError, match="group_protocol"):
         reader.world.run(reader.core.subscribe([], SubscriptionPattern("a.*")))

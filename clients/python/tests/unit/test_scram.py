@@ -1,4 +1,4 @@
-"""SASL mechanisms: the vectors of the RFCs, and brokers that cheat."""
+"""SASL mechanisms: the RFCs' test vectors, and misbehaving brokers."""
 
 import base64
 import hashlib
@@ -25,7 +25,7 @@ CLIENT_FINAL = (
 SERVER_FINAL = b"v=6rriTRBi23WpRR/wtup+mMhUZUn/dB5nLTJRsjl95G4="
 
 
-def test_scram_sha_256_as_rfc_7677():
+def test_scram_sha_256_matches_rfc_7677():
     scram = Scram("SCRAM-SHA-256", "user", "pencil", nonce=NONCE)
     assert scram.first() == b"n,,n=user,r=rOprNGfwEbeRWgbNEkqO"
     assert scram.next(SERVER_FIRST) == CLIENT_FINAL
@@ -35,7 +35,7 @@ def test_scram_sha_256_as_rfc_7677():
 
 
 def server_final(password, salt, count, client_first_bare, server_first, client_final):
-    """The other side of RFC 5802, section 3, written apart from the client's."""
+    """An independent implementation of the server side of RFC 5802, section 3."""
     salted = hashlib.pbkdf2_hmac("sha512", password, salt, count)
 
     def mac(key, text):
@@ -49,7 +49,7 @@ def server_final(password, salt, count, client_first_bare, server_first, client_
     return b"v=" + base64.b64encode(mac(mac(salted, b"Server Key"), said))
 
 
-def test_scram_sha_512_with_odd_names():
+def test_scram_sha_512_escapes_special_characters():
     scram = Scram("SCRAM-SHA-512", "a=b,c", "pässwörd", extensions={"tokenauth": "true"})
     first = scram.first()
     assert first.startswith(b"n,,n=a=3Db=2Cc,r=") and first.endswith(b",tokenauth=true")
@@ -78,27 +78,27 @@ def test_scram_sha_512_with_odd_names():
         b"x" * 10_000,
     ],
 )
-def test_first_messages_that_are_refused(challenge):
+def test_rejects_invalid_server_first_messages(challenge):
     with pytest.raises(SaslProtocolError):
         Scram("SCRAM-SHA-256", "user", "pencil", nonce=NONCE).next(challenge)
 
 
 @pytest.mark.parametrize("final", [b"", b"e=invalid-proof", b"v=AAAA", b"v=??", b"v="])
-def test_a_broker_that_does_not_know_the_password(final):
+def test_rejects_a_broker_that_does_not_know_the_password(final):
     scram = Scram("SCRAM-SHA-256", "user", "pencil", nonce=NONCE)
     scram.next(SERVER_FIRST)
     with pytest.raises(SaslProtocolError):
         scram.next(final)
 
 
-def test_plain():
+def test_plain_encodes_credentials_and_rejects_nul():
     plain = Plain("u", "p")
     assert plain.first() == b"\0u\0p" and plain.next(b"") is None
     with pytest.raises(ValueError):
         Plain("u\0", "p")
 
 
-def test_oauthbearer_as_rfc_7628():
+def test_oauthbearer_matches_rfc_7628():
     bearer = OAuthBearer("vF9dft4qmTc2Nvb3RlckBhbHRhdmlzdGEuY29tCg==", {"logicalCluster": "lkc"})
     assert bearer.first() == (
         b"n,,\x01auth=Bearer vF9dft4qmTc2Nvb3RlckBhbHRhdmlzdGEuY29tCg==\x01logicalCluster=lkc\x01\x01"
@@ -113,7 +113,7 @@ def test_oauthbearer_as_rfc_7628():
             OAuthBearer(token, extensions)
 
 
-def test_token_callbacks():
+def test_accepts_every_kind_of_token_provider():
     class Provider:
         def token(self):
             return "from-object"
@@ -128,7 +128,7 @@ def test_token_callbacks():
         ask_token(lambda: 5)
 
 
-def test_make_mechanism():
+def test_make_mechanism_validates_its_arguments():
     assert make_mechanism("PLAIN", "u", "p").name == "PLAIN"
     assert make_mechanism("SCRAM-SHA-512", "u", "p").name == "SCRAM-SHA-512"
     assert make_mechanism("OAUTHBEARER", token=("t", {})).name == "OAUTHBEARER"

@@ -1,4 +1,4 @@
-"""The producer's core in a world that breaks: what is acknowledged is there once, and in order."""
+"""The producer's core under faults. Every acknowledged record is written once and in order."""
 
 import gzip
 from datetime import datetime
@@ -23,7 +23,7 @@ class Rig:
         self.core = ProducerCore(self.world, options, self.wake)
         self.core.accumulator.now = lambda: self.world.engine.now
         self.sent = {}
-        self.told = {}
+        self.results = {}
 
     def wake(self):
         self.world.engine.call_soon(self.core.sender.wake)
@@ -41,13 +41,13 @@ class Rig:
         if batch.callbacks is None:
             batch.callbacks = []
         index = batch.count - 1
-        batch.callbacks.append((index, lambda error, metadata: self.heard(number, error, metadata)))
+        batch.callbacks.append((index, lambda error, metadata: self.events(number, error, metadata)))
         self.sent[number] = partition
         return True
 
-    def heard(self, number, error, metadata):
-        assert number not in self.told, "told twice"
-        self.told[number] = error if error is not None else metadata
+    def events(self, number, error, metadata):
+        assert number not in self.results, "the delivery callback ran twice"
+        self.results[number] = error if error is not None else metadata
 
     def flush(self):
         self.world.run(self.core.sender.flush())
@@ -56,24 +56,24 @@ class Rig:
         return [[int(value) for value in part.values] for part in self.cluster.topics["t"]]
 
     def check(self):
-        """Everything is delivered, once, in order, where the producer was told it is."""
+        """Assert that every record was written once, in order, and where its metadata says."""
         logs = self.logs()
         for partition, log in enumerate(logs):
             assert log == [number for number, where in self.sent.items() if where == partition]
         for number, partition in self.sent.items():
-            metadata = self.told[number]
+            metadata = self.results[number]
             assert not isinstance(metadata, errors.GofkaError), metadata
             assert (metadata.partition, metadata.timestamp) == (partition, 1_000 + number)
             assert logs[partition][metadata.offset] == number
         assert self.core.accumulator.used == 0 and not self.core.accumulator.incomplete
 
 
-# A batch that was written and is sent again, while more go out behind it than a broker remembers.
+# These seeds retry a written batch with more batches queued after it than the broker remembers.
 @example(113, 0.1, False)
 @example(83, 0.3, False)
 @settings(max_examples=60, deadline=None)
 @given(st.integers(0, 2**32), st.sampled_from([0.02, 0.1, 0.3]), st.booleans())
-def test_once_and_in_order_whatever_happens(seed, rate, moves):
+def test_delivers_once_and_in_order_despite_faults(seed, rate, moves):
     rig = Rig(seed, batch_size=200, linger_ms=2, request_timeout_ms=2_000, max_request_size=2_500)
     rig.learn()
     random = rig.world.random
@@ -99,7 +99,7 @@ def test_once_and_in_order_whatever_happens(seed, rate, moves):
     rig.check()
 
 
-def test_batches_grow_while_requests_are_under_way():
+def test_batches_grow_while_requests_are_in_flight():
     rig = Rig(topics={"t": 1}, batch_size=100, max_in_flight_requests_per_connection=1)
     rig.learn()
     for number in range(50):
@@ -112,7 +112,7 @@ def test_batches_grow_while_requests_are_under_way():
     assert rig.core.client.metrics["produce_requests"] <= 4
 
 
-def test_batches_that_are_too_large_are_split():
+def test_splits_batches_that_are_too_large():
     rig = Rig(topics={"t": 1})
     rig.learn()
     for broker in rig.cluster.brokers.values():
@@ -123,7 +123,7 @@ def test_batches_that_are_too_large_are_split():
     rig.check()
 
 
-def test_a_record_that_is_too_large_for_the_topic_fails_alone():
+def test_oversized_record_fails_alone():
     rig = Rig(topics={"t": 1})
     rig.learn()
     for broker in rig.cluster.brokers.values():
@@ -131,20 +131,20 @@ def test_a_record_that_is_too_large_for_the_topic_fails_alone():
     for number in range(100):
         rig.send(number, 0, b"1" * 900 if number == 50 else None)
     rig.flush()
-    assert isinstance(rig.told[50], errors.MessageTooLargeError)
+    assert isinstance(rig.results[50], errors.MessageTooLargeError)
     others = [number for number in range(100) if number != 50]
-    failed = [number for number in others if isinstance(rig.told[number], errors.GofkaError)]
+    failed = [number for number in others if isinstance(rig.results[number], errors.GofkaError)]
     assert not failed
     assert rig.logs()[0] == others
 
 
-def test_linger_waits_and_flush_does_not():
+def test_flush_skips_the_linger_time():
     rig = Rig(topics={"t": 1}, linger_ms=5_000)
     rig.learn()
     rig.world.run(rig.core.client.cluster.refresh())
     start = rig.world.engine.now
     rig.send(0, 0)
-    rig.world.run_until(lambda: 0 in rig.told)
+    rig.world.run_until(lambda: 0 in rig.results)
     assert 5 <= rig.world.engine.now - start < 5.5
     rig.send(1, 0)
     start = rig.world.engine.now
@@ -153,7 +153,7 @@ def test_linger_waits_and_flush_does_not():
     rig.check()
 
 
-def test_delivery_times_out_by_the_clock_and_the_next_records_go_on():
+def test_later_records_are_delivered_after_a_delivery_timeout():
     rig = Rig(topics={"t": 1}, delivery_timeout_ms=3_000, request_timeout_ms=1_000)
     rig.learn()
     rig.send(0, 0)
@@ -162,20 +162,20 @@ def test_delivery_times_out_by_the_clock_and_the_next_records_go_on():
     rig.cluster.trouble = lambda api, _: "silence" if api == "Produce" and silent["on"] else None
     start = rig.world.engine.now
     rig.send(1, 0)
-    rig.world.run_until(lambda: 1 in rig.told)
+    rig.world.run_until(lambda: 1 in rig.results)
     assert 3 <= rig.world.engine.now - start < 3.5
-    error = rig.told[1]
+    error = rig.results[1]
     assert isinstance(error, errors.DeliveryTimeoutError) and isinstance(error, TimeoutError)
     assert isinstance(error.__cause__, errors.GofkaError)
     silent["on"] = False
     rig.send(2, 0)
     rig.flush()
-    assert rig.told[2].offset >= 1
-    # The one that timed out had reached the broker all the same.
+    assert rig.results[2].offset >= 1
+    # The record that timed out may still have reached the broker.
     assert rig.logs()[0] in ([0, 1, 2], [0, 2])
 
 
-def test_memory_comes_back():
+def test_frees_memory_after_delivery():
     rig = Rig(topics={"t": 1}, buffer_memory=10_000)
     rig.learn()
     number = 0
@@ -189,7 +189,7 @@ def test_memory_comes_back():
 
 
 @pytest.mark.parametrize("acks", [0, 1])
-def test_other_acks(acks):
+def test_delivers_with_acks_0_and_1(acks):
     rig = Rig(topics={"t": 1}, acks=acks)
     rig.learn()
     for number in range(20):
@@ -199,17 +199,17 @@ def test_other_acks(acks):
     if acks:
         rig.check()
     else:
-        assert {rig.told[number].offset for number in range(20)} == {-1}
+        assert {rig.results[number].offset for number in range(20)} == {-1}
 
 
-def test_what_cannot_pass_fails_at_once():
+def test_non_retriable_error_fails_immediately():
     rig = Rig(topics={"t": 1})
     rig.learn()
     rig.cluster.trouble = lambda api, _: "TOPIC_AUTHORIZATION_FAILED" if api == "Produce" else None
     start = rig.world.engine.now
     rig.send(0, 0)
     rig.flush()
-    assert isinstance(rig.told[0], errors.TopicAuthorizationFailedError)
+    assert isinstance(rig.results[0], errors.TopicAuthorizationFailedError)
     assert rig.world.engine.now - start < 1
     rig.cluster.trouble = lambda api, _: None
     rig.send(1, 0)
@@ -223,11 +223,11 @@ def test_retries_can_be_limited():
     rig.cluster.trouble = lambda api, _: "REQUEST_TIMED_OUT" if api == "Produce" else None
     rig.send(0, 0)
     rig.flush()
-    assert isinstance(rig.told[0], errors.RequestTimedOutError)
+    assert isinstance(rig.results[0], errors.RequestTimedOutError)
     assert sum(broker.asked.count("Produce") for broker in rig.cluster.brokers.values()) == 3
 
 
-def test_records_the_broker_has_lost_are_told_and_the_producer_goes_on():
+def test_reports_records_that_the_broker_lost_and_continues():
     rig = Rig(topics={"t": 1})
     rig.learn()
     for number in range(3):
@@ -238,37 +238,37 @@ def test_records_the_broker_has_lost_are_told_and_the_producer_goes_on():
     partition.producers[producer_id] = (0, 1, {})
     rig.send(3, 0)
     rig.flush()
-    assert isinstance(rig.told[3], errors.OutOfOrderSequenceNumberError)
+    assert isinstance(rig.results[3], errors.OutOfOrderSequenceNumberError)
     rig.send(4, 0)
     rig.flush()
-    assert rig.told[4].offset == 3
+    assert rig.results[4].offset == 3
 
 
-def test_closing_fails_what_is_left_and_ends_all_connections():
+def test_close_fails_pending_records_and_closes_all_connections():
     rig = Rig(topics={"t": 1})
     rig.learn()
     rig.cluster.trouble = lambda api, _: "silence" if api == "Produce" else None
     rig.send(0, 0)
     rig.world.run(rig.core.close(1.0))
-    assert isinstance(rig.told[0], errors.ClientClosedError)
+    assert isinstance(rig.results[0], errors.ClientClosedError)
     assert all(wire.is_over for broker in rig.cluster.brokers.values() for wire in broker.wires)
 
 
-def test_a_partition_that_never_has_a_leader():
+def test_times_out_when_a_partition_never_gets_a_leader():
     rig = Rig(topics={"t": 1}, delivery_timeout_ms=2_000)
     rig.cluster.topics["t"][0].leader = -1
     rig.learn()
     start = rig.world.engine.now
     rig.send(0, 0)
-    rig.world.run_until(lambda: 0 in rig.told)
+    rig.world.run_until(lambda: 0 in rig.results)
     assert 2 <= rig.world.engine.now - start < 2.5
-    assert isinstance(rig.told[0], errors.DeliveryTimeoutError)
-    assert isinstance(rig.told[0].__cause__, errors.LeaderNotAvailableError)
-    # Who prints only the message sees the reason as well.
-    assert str(rig.told[0].__cause__) in str(rig.told[0])
+    assert isinstance(rig.results[0], errors.DeliveryTimeoutError)
+    assert isinstance(rig.results[0].__cause__, errors.LeaderNotAvailableError)
+    # The message includes the cause, for programs that print only the message.
+    assert str(rig.results[0].__cause__) in str(rig.results[0])
 
 
-def test_a_leader_that_comes_late():
+def test_delivers_once_a_leader_is_elected():
     rig = Rig(topics={"t": 1})
     rig.cluster.topics["t"][0].leader = -1
     rig.learn()
@@ -279,7 +279,7 @@ def test_a_leader_that_comes_late():
     rig.check()
 
 
-def test_epochs_that_are_used_up():
+def test_gets_a_new_producer_id_when_epochs_run_out():
     rig = Rig(topics={"t": 1})
     rig.learn()
     rig.send(0, 0)
@@ -291,7 +291,7 @@ def test_epochs_that_are_used_up():
     rig.cluster.trouble = lambda api, _: next(refused, None) if api == "Produce" else None
     rig.send(1, 0)
     rig.flush()
-    assert isinstance(rig.told[1], errors.TopicAuthorizationFailedError)
+    assert isinstance(rig.results[1], errors.TopicAuthorizationFailedError)
     rig.send(2, 0)
     rig.flush()
     assert rig.logs()[0] == [0, 2]
@@ -314,8 +314,8 @@ def test_sequences_wrap_around():
     assert rig.logs()[0] == [0, 1, 2, 3, 4, 5]
 
 
-def test_a_client_over_its_quota_waits_and_sends_nothing_twice():
-    # Each request is answered at once, but the next one is read after 3 s: later than requests may take.
+def test_throttled_client_waits_and_sends_no_duplicates():
+    # The broker responds immediately but then stops reading for 3 s, which exceeds the request timeout.
     rig = Rig(topics={"t": 1}, acks=1, enable_idempotence=False, request_timeout_ms=2_000)
     for broker in rig.cluster.brokers.values():
         broker.throttle_s = 3.0
@@ -330,7 +330,7 @@ def test_a_client_over_its_quota_waits_and_sends_nothing_twice():
     rig.check()
 
 
-def test_a_batch_that_cannot_be_made_fails_alone(monkeypatch):
+def test_batch_that_fails_to_compress_fails_alone(monkeypatch):
     rig = Rig(topics={"t": 2}, compression_type="gzip")
     rig.learn()
     made = []
@@ -347,15 +347,15 @@ def test_a_batch_that_cannot_be_made_fails_alone(monkeypatch):
     rig.flush()
     rig.send(2, 0)
     rig.flush()
-    assert isinstance(rig.told[0], errors.SerializationError) and "none left" in str(rig.told[0])
+    assert isinstance(rig.results[0], errors.SerializationError) and "none left" in str(rig.results[0])
     assert rig.logs() == [[2], [1]] and not rig.core.accumulator.incomplete
 
 
-def test_odd_times_and_texts_are_refused_before_they_spoil_a_batch():
+def test_rejects_invalid_timestamps_and_strings_before_batching():
     core = Rig().core
     assert core.stamp_of(-5) == -5 and core.stamp_of(1_700_000_000_000_000_000) == 1_700_000_000_000_000_000
     for given in (1.5e12, 10**20, "now", None, datetime.now()):
-        with pytest.raises(errors.SerializationError, match="timestamp_ms is to be a whole number"):
+        with pytest.raises(errors.SerializationError, match="timestamp_ms must be an integer"):
             core.stamp_of(given)
     with pytest.raises(errors.SerializationError, match="header's name"):
         core.headers_of([("\ud800", b"")])
@@ -363,8 +363,8 @@ def test_odd_times_and_texts_are_refused_before_they_spoil_a_batch():
         core.serialized(None, "key", "\ud800")
 
 
-def test_topics_that_are_not_written_to_are_not_asked_for():
-    """Or a producer that has once written to a topic would make it again whenever it is deleted."""
+def test_stops_requesting_metadata_for_idle_topics():
+    """Otherwise a producer would recreate any deleted topic that it had ever written to."""
     rig = Rig(topics={"t": 1, "u": 1}, metadata_max_age_ms=60_000)
     asked = []
 
@@ -381,7 +381,7 @@ def test_topics_that_are_not_written_to_are_not_asked_for():
     assert asked[-1] == ["t"]
     rig.world.run(rig.world.engine.sleep(600))
     assert asked[-1] == []
-    # As by a thread that has just looked where to send it.
+    # Simulates a thread that looked up the partition just before the topic was dropped.
     assert rig.send(20, 0)
     rig.flush()
     rig.check()

@@ -1,4 +1,4 @@
-"""The two shells: event loops other than Python's own, names that are none, and waits on Windows."""
+"""The two shells: third-party event loops, invalid host names, and sliced waits on Windows."""
 
 import asyncio
 import socket
@@ -15,7 +15,7 @@ from gofka.aio import Consumer
 from gofka.errors import BrokerConnectionError, ClientTimeoutError
 
 
-class Heard:
+class RecordingListener:
     def __init__(self):
         self.events = []
 
@@ -27,18 +27,18 @@ class Heard:
 
 
 async def connect(address):
-    """What a listener hears of it first."""
-    shell, heard = LoopShell(), Heard()
+    """Connect and return the listener's first event."""
+    shell, listener = LoopShell(), RecordingListener()
     shell.attach()
-    shell.connect(address, heard, None)
-    while not heard.events:
+    shell.connect(address, listener, None)
+    while not listener.events:
         await asyncio.sleep(0.005)
     await shell.close()
-    return heard.events[0]
+    return listener.events[0]
 
 
 class Transport:
-    """Not derived from asyncio's."""
+    """A transport that doesn't subclass asyncio.Transport."""
 
     def __init__(self, own):
         self._own = own
@@ -47,8 +47,8 @@ class Transport:
         return getattr(self._own, name)
 
 
-def test_a_loop_that_is_not_pythons_own():
-    """As uvloop, which knows nothing of happy_eyeballs_delay, and has transports of its own kind."""
+def test_works_with_a_third_party_event_loop():
+    """Imitates uvloop, which lacks happy_eyeballs_delay and has its own transport classes."""
 
     async def run():
         loop = asyncio.get_running_loop()
@@ -74,27 +74,27 @@ NO_NAMES = ["two..dots", "x" * 64 + ".example"]
 
 
 @pytest.mark.parametrize("name", NO_NAMES)
-def test_a_name_that_no_host_can_have(name):
-    told = asyncio.run(asyncio.wait_for(connect(Address(name, 9092)), 20))
-    assert isinstance(told, BrokerConnectionError) and name in str(told)
+def test_loop_shell_reports_an_invalid_host_name(name):
+    event = asyncio.run(asyncio.wait_for(connect(Address(name, 9092)), 20))
+    assert isinstance(event, BrokerConnectionError) and name in str(event)
 
 
 @pytest.mark.parametrize("name", NO_NAMES)
-def test_the_same_with_a_thread(name):
-    shell, heard = ThreadShell("gofka-test"), Heard()
+def test_thread_shell_reports_an_invalid_host_name(name):
+    shell, listener = ThreadShell("gofka-test"), RecordingListener()
 
     async def connected():
-        shell.connect(Address(name, 9092), heard, None)
-        while not heard.events:
+        shell.connect(Address(name, 9092), listener, None)
+        while not listener.events:
             await shell.engine.sleep(0.005)
 
     shell.run(connected, 20)
     shell.close()
-    assert isinstance(heard.events[0], BrokerConnectionError) and name in str(heard.events[0])
+    assert isinstance(listener.events[0], BrokerConnectionError) and name in str(listener.events[0])
 
 
 def test_waits_in_slices(monkeypatch):
-    """As on Windows, where Ctrl-C would have to wait for the end of each."""
+    """Imitates Windows, where Ctrl-C takes effect only between waits."""
     monkeypatch.setattr(threads, "SLICE_S", 0.01)
     shell = ThreadShell("gofka-test")
 
@@ -112,7 +112,7 @@ def test_waits_in_slices(monkeypatch):
 
 
 def with_consumer(use):
-    """Runs it with a consumer that no broker answers."""
+    """Run `use` with a consumer whose broker is unreachable."""
 
     async def run():
         with socket.socket() as nobody:
@@ -124,7 +124,7 @@ def with_consumer(use):
     asyncio.run(run())
 
 
-def test_wakeup_is_heard_whenever_it_comes():
+def test_wakeup_interrupts_a_poll_at_any_point():
     async def use(consumer):
         for turns in range(12):
             polling = asyncio.ensure_future(consumer.poll(600_000))
@@ -137,8 +137,8 @@ def test_wakeup_is_heard_whenever_it_comes():
 
 
 @pytest.mark.parametrize("is_full", [False, True])
-def test_polls_that_do_not_wait_leave_turns_to_others(is_full):
-    """Or nothing would ever be fetched, and no heartbeat sent."""
+def test_nonblocking_polls_yield_to_other_tasks(is_full):
+    """Otherwise fetches and heartbeats would never run."""
 
     async def use(consumer):
         async def count():

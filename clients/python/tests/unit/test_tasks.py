@@ -1,4 +1,4 @@
-"""The scheduler: promises, tasks, timers; time is a number."""
+"""The scheduler's promises, tasks and timers, in simulated time."""
 
 import pytest
 
@@ -7,24 +7,24 @@ from gofka.errors import ClientTimeoutError
 
 
 def test_timers_run_in_order_and_can_be_cancelled():
-    engine, heard = Engine(), []
-    engine.call_later(2, lambda: heard.append(2))
-    engine.call_later(1, lambda: heard.append(1))
-    engine.call_later(1.5, lambda: heard.append("never")).cancel()
+    engine, events = Engine(), []
+    engine.call_later(2, lambda: events.append(2))
+    engine.call_later(1, lambda: events.append(1))
+    engine.call_later(1.5, lambda: events.append("never")).cancel()
     assert engine.run(0) == 1
     assert engine.run(1) == 2
     assert engine.run(5) is None
-    assert heard == [1, 2]
+    assert events == [1, 2]
 
 
-def test_a_clock_that_goes_back_is_not_believed():
+def test_ignores_a_clock_that_goes_backward():
     engine = Engine(10)
     engine.run(12)
     engine.run(3)
     assert engine.now == 12
 
 
-def test_a_task_hands_on_values_and_errors():
+def test_task_propagates_values_and_errors():
     engine = Engine()
 
     async def inner(value):
@@ -47,30 +47,30 @@ def test_a_task_hands_on_values_and_errors():
 
 
 def test_cancelling_runs_finally_blocks():
-    engine, heard = Engine(), []
+    engine, events = Engine(), []
 
     async def work():
         try:
             await engine.sleep(100)
         finally:
-            heard.append("cleaned")
+            events.append("cleaned")
 
     task = engine.spawn(work())
     engine.run(0)
     task.cancel()
     engine.run(0)
-    assert heard == ["cleaned"] and isinstance(task.error, Cancelled)
+    assert events == ["cleaned"] and isinstance(task.error, Cancelled)
     task.cancel()
     assert engine.run(200) is None
 
 
-def test_within_gives_up_and_the_promise_goes_on():
+def test_within_times_out_without_canceling_the_promise():
     engine = Engine()
     promise = Promise(engine)
     task = engine.spawn(engine.within(3, promise, "an answer"))
     engine.run(0)
     engine.run(3)
-    with pytest.raises(ClientTimeoutError, match="an answer: no result within 3 s"):
+    with pytest.raises(ClientTimeoutError, match="an answer: timed out after 3 s"):
         task.result()
     promise.resolve(1)
     second = engine.spawn(engine.within(3, promise, "an answer"))
@@ -78,19 +78,19 @@ def test_within_gives_up_and_the_promise_goes_on():
     assert second.result() == 1
 
 
-def test_a_promise_keeps_its_first_answer():
-    engine, heard = Engine(), []
+def test_promise_keeps_its_first_result():
+    engine, events = Engine(), []
     promise = Promise(engine)
-    promise.on_done(lambda done: heard.append(done.value))
+    promise.on_done(lambda done: events.append(done.value))
     promise.resolve(1)
     promise.resolve(2)
     promise.reject(ValueError())
-    promise.on_done(lambda done: heard.append(done.value))
+    promise.on_done(lambda done: events.append(done.value))
     engine.run(0)
-    assert heard == [1, 1]
+    assert events == [1, 1]
 
 
-def test_signals_wake_who_waits_and_nobody_else():
+def test_signal_wakes_only_current_waiters():
     engine = Engine()
     signal = Signal(engine)
     signal.set()
@@ -106,11 +106,11 @@ def test_signals_wake_who_waits_and_nobody_else():
 
 
 def test_gather_waits_for_all_before_it_raises():
-    engine, heard = Engine(), []
+    engine, events = Engine(), []
 
     async def work(delay):
         await engine.sleep(delay)
-        heard.append(delay)
+        events.append(delay)
         if delay == 1:
             raise ValueError
         return delay
@@ -118,22 +118,22 @@ def test_gather_waits_for_all_before_it_raises():
     task = engine.spawn(gather(engine, [work(1), work(2)]))
     for now in (0, 1, 2):
         engine.run(now)
-    assert heard == [1, 2] and isinstance(task.error, ValueError)
+    assert events == [1, 2] and isinstance(task.error, ValueError)
     both = engine.spawn(gather(engine, [work(3), work(4)]))
     for now in (2, 5, 6):
         engine.run(now)
     assert both.result() == [3, 4]
 
 
-def test_a_callback_that_raises_ends_nothing(caplog):
-    engine, heard = Engine(), []
+def test_engine_survives_a_callback_that_raises(caplog):
+    engine, events = Engine(), []
     engine.call_soon(lambda: 1 / 0)
-    engine.call_soon(heard.append, 1)
+    engine.call_soon(events.append, 1)
     engine.run(0)
-    assert heard == [1] and "a callback raised" in caplog.text
+    assert events == [1] and "a callback raised" in caplog.text
 
 
-def test_a_daemon_that_dies_is_logged(caplog):
+def test_logs_a_daemon_that_fails(caplog):
     engine = Engine()
 
     async def dies():
@@ -141,15 +141,15 @@ def test_a_daemon_that_dies_is_logged(caplog):
 
     engine.daemon(dies(), "the daemon")
     engine.run(0)
-    assert "the daemon ended by an error" in caplog.text and "of old age" in caplog.text
+    assert "the daemon failed with an exception" in caplog.text and "of old age" in caplog.text
 
 
-def test_waits_that_end_early_leave_nothing_behind():
+def test_canceled_waits_leak_no_timers_or_callbacks():
     engine = Engine()
     signal = Signal(engine)
     engine.call_later(1_000_000, lambda: None)
     for _ in range(1000):
-        # As a consumer waits for a record, for ever, and as a call that is given up.
+        # Covers a consumer's unlimited wait, a timeout, and a canceled call.
         for limit in (float("inf"), 1, None):
             waiting = engine.spawn(signal.wait(limit))
             engine.run(engine.now)

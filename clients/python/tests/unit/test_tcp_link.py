@@ -1,4 +1,4 @@
-"""A name with several addresses, some of which are dead. All of them are on loopback."""
+"""Connecting to a host with several loopback addresses, some of which are dead."""
 
 import socket
 import time
@@ -10,7 +10,7 @@ from gofka._shell import tcp_link
 from gofka._shell.threads import ThreadShell
 
 
-class Heard:
+class RecordingListener:
     def __init__(self):
         self.events = []
 
@@ -43,7 +43,7 @@ def listener(sockets, backlog=8):
 
 
 def silent(sockets):
-    """An address that does not answer: the queue of its listener is full, and the kernel drops who comes."""
+    """Return an address that never responds: its backlog is full, so the kernel drops new connections."""
     where = listener(sockets, backlog=0)
     for _ in range(3):
         waiting = socket.socket()
@@ -63,24 +63,24 @@ def refusing(sockets):
 def connect(shell, monkeypatch, *addresses):
     found = [(socket.AF_INET, socket.SOCK_STREAM, 0, "", where) for where in addresses]
     monkeypatch.setattr(tcp_link.socket, "getaddrinfo", lambda *_, **__: found)
-    heard, began = Heard(), time.monotonic()
+    recorder, began = RecordingListener(), time.monotonic()
     links = []
-    shell.post(lambda: links.append(shell.connect(Address("somewhere", 1), heard, None)))
-    while not heard.events and time.monotonic() - began < 20:
+    shell.post(lambda: links.append(shell.connect(Address("somewhere", 1), recorder, None)))
+    while not recorder.events and time.monotonic() - began < 20:
         time.sleep(0.005)
     shell.post(lambda: links[0].close())
-    return heard.events
+    return recorder.events
 
 
-def test_the_next_address_is_tried_beside_one_that_is_silent(shell, sockets, monkeypatch):
+def test_tries_the_next_address_while_one_is_unresponsive(shell, sockets, monkeypatch):
     dead, alive = silent(sockets), listener(sockets)
     assert connect(shell, monkeypatch, dead, alive) == ["open"]
 
 
-def test_and_at_once_when_one_refuses(shell, sockets, monkeypatch):
+def test_tries_the_next_address_immediately_after_a_refusal(shell, sockets, monkeypatch):
     assert connect(shell, monkeypatch, refusing(sockets), listener(sockets)) == ["open"]
 
 
-def test_the_last_refusal_is_told_when_nobody_answers(shell, sockets, monkeypatch):
-    [told] = connect(shell, monkeypatch, refusing(sockets), refusing(sockets))
-    assert told.startswith("somewhere:1: ") and "refused" in told
+def test_reports_the_last_error_when_all_addresses_fail(shell, sockets, monkeypatch):
+    [event] = connect(shell, monkeypatch, refusing(sockets), refusing(sockets))
+    assert event.startswith("somewhere:1: ") and "refused" in event

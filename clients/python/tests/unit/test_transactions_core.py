@@ -1,4 +1,4 @@
-"""Transactions in a world in memory: what a coordinator may answer, and what follows from it."""
+"""Transactions in the simulated world, with injected coordinator errors."""
 
 import importlib
 
@@ -17,12 +17,12 @@ def response(api):
 
 
 class Coordinator:
-    """One for all brokers. `answers` has, by API, the errors that are still to be told."""
+    """A coordinator shared by all brokers. `answers` lists the errors still to return for each API."""
 
     def __init__(self, rig):
         self.rig = rig
         self.answers = {}
-        self.heard = []
+        self.calls = []
         self.epoch = -1
         rig.cluster.overrides = {
             "FindCoordinator": self.find,
@@ -45,7 +45,7 @@ class Coordinator:
 
     def init(self, broker, request, version):
         code = self.code("InitProducerId")
-        self.heard.append("init")
+        self.calls.append("init")
         if not code:
             self.epoch += 1
         return response("InitProducerId")(0, code, 500, self.epoch)
@@ -54,7 +54,7 @@ class Coordinator:
         cls = response("AddPartitionsToTxn")
         by_topic = cls.ResultsByTopicV3AndBelow
         code = self.code("AddPartitionsToTxn")
-        self.heard.append("add")
+        self.calls.append("add")
         return cls(results_by_topic_v3_and_below=[
             by_topic(topic.name, [by_topic.ResultsByPartition(i, code) for i in topic.partitions])
             for topic in request.v3_and_below_topics
@@ -63,9 +63,9 @@ class Coordinator:
     def plain(self, api):
         def answer(broker, request, version):
             if api == "EndTxn":
-                self.heard.append("commit" if request.committed else "abort")
+                self.calls.append("commit" if request.committed else "abort")
             else:
-                self.heard.append("offsets")
+                self.calls.append("offsets")
             return response(api)(0, self.code(api))
 
         return answer
@@ -73,7 +73,7 @@ class Coordinator:
     def commit_offsets(self, broker, request, version):
         cls = response("TxnOffsetCommit")
         code = self.code("TxnOffsetCommit")
-        self.heard.append(("group", request.group_id, request.member_id))
+        self.calls.append(("group", request.group_id, request.member_id))
         return cls(0, [
             cls.Topic(topic.name, [
                 cls.Topic.Partition(part.partition_index, code) for part in topic.partitions
@@ -105,33 +105,33 @@ def world():
     return World()
 
 
-def test_partitions_are_added_before_records_go(world):
+def test_adds_partitions_before_sending_records(world):
     world.begin()
     world.send(0, 0)
     world.send(1, 1)
     world.run(world.transactions.commit())
-    assert world.coordinator.heard == ["init", "add", "commit"]
+    assert world.coordinator.calls == ["init", "add", "commit"]
     world.rig.check()
     world.begin()
     world.send(2, 0)
     world.run(world.transactions.commit())
-    assert world.coordinator.heard[3:] == ["add", "commit"]
+    assert world.coordinator.calls[3:] == ["add", "commit"]
     assert world.rig.logs()[0] == [0, 2]
 
 
-def test_an_empty_one_asks_nobody(world):
+def test_empty_transaction_sends_no_requests(world):
     world.begin()
     world.run(world.transactions.commit())
     world.begin()
     world.run(world.transactions.abort())
-    assert world.coordinator.heard == ["init"]
+    assert world.coordinator.calls == ["init"]
 
 
 @pytest.mark.parametrize("api", ["FindCoordinator", "InitProducerId", "AddPartitionsToTxn", "EndTxn"])
 @pytest.mark.parametrize(
     "trouble", ["COORDINATOR_NOT_AVAILABLE", "NOT_COORDINATOR", "COORDINATOR_LOAD_IN_PROGRESS"]
 )
-def test_what_passes_is_waited_for(world, api, trouble):
+def test_retries_retriable_errors(world, api, trouble):
     world.coordinator.answers = {api: [trouble, trouble]}
     world.begin()
     world.send(0)
@@ -139,7 +139,7 @@ def test_what_passes_is_waited_for(world, api, trouble):
     world.rig.check()
 
 
-def test_the_one_before_is_waited_for(world):
+def test_waits_for_the_previous_transaction_to_finish(world):
     world.coordinator.answers = {
         "InitProducerId": ["CONCURRENT_TRANSACTIONS"] * 3,
         "AddPartitionsToTxn": ["CONCURRENT_TRANSACTIONS"] * 2,
@@ -147,16 +147,16 @@ def test_the_one_before_is_waited_for(world):
     world.begin()
     world.send(0)
     world.run(world.transactions.commit())
-    assert world.coordinator.heard == ["init"] * 4 + ["add"] * 3 + ["commit"]
+    assert world.coordinator.calls == ["init"] * 4 + ["add"] * 3 + ["commit"]
 
 
-def test_records_that_are_not_allowed(world):
+def test_authorization_error_fails_the_transaction(world):
     world.coordinator.answers = {"AddPartitionsToTxn": ["TOPIC_AUTHORIZATION_FAILED"]}
     world.begin()
     world.send(0)
     with pytest.raises(errors.TopicAuthorizationFailedError):
         world.run(world.transactions.commit())
-    assert isinstance(world.rig.told[0], errors.TopicAuthorizationFailedError)
+    assert isinstance(world.rig.results[0], errors.TopicAuthorizationFailedError)
     with pytest.raises(errors.TopicAuthorizationFailedError):
         world.send(1)
     world.run(world.transactions.abort())
@@ -167,7 +167,7 @@ def test_records_that_are_not_allowed(world):
 
 
 @pytest.mark.parametrize("api", ["AddPartitionsToTxn", "EndTxn"])
-def test_a_fenced_producer_is_of_no_use(world, api):
+def test_fenced_producer_rejects_all_calls(world, api):
     world.coordinator.answers = {api: ["PRODUCER_FENCED"]}
     world.begin()
     world.send(0)
@@ -180,7 +180,7 @@ def test_a_fenced_producer_is_of_no_use(world, api):
         world.run(world.transactions.abort())
 
 
-def test_fenced_by_a_partition(world):
+def test_produce_error_can_fence_the_producer(world):
     world.begin()
     world.rig.cluster.trouble = lambda api, _: (
         "INVALID_PRODUCER_EPOCH" if api == "Produce" else None
@@ -191,7 +191,7 @@ def test_fenced_by_a_partition(world):
     assert caught.value.fatal
 
 
-def test_aborting_drops_what_has_not_left_and_takes_a_new_epoch_after_a_failure(world):
+def test_abort_drops_unsent_records_and_bumps_the_epoch_after_a_failure(world):
     world.begin()
     world.send(0)
     world.run(world.rig.core.sender.flush())
@@ -201,23 +201,23 @@ def test_aborting_drops_what_has_not_left_and_takes_a_new_epoch_after_a_failure(
     assert world.transactions.state == "abortable"
     world.rig.cluster.trouble = lambda api, _: None
     world.run(world.transactions.abort())
-    assert world.coordinator.heard == ["init", "add", "abort", "init"]
+    assert world.coordinator.calls == ["init", "add", "abort", "init"]
     world.begin()
     world.send(2)
     world.run(world.transactions.commit())
     assert world.rig.logs()[0] == [0, 2]
 
 
-def test_aborting_with_records_still_waiting():
+def test_abort_fails_queued_records():
     world = World(linger_ms=60_000)
     world.begin()
     world.send(0)
     world.run(world.transactions.abort())
-    assert isinstance(world.rig.told[0], errors.TransactionAbortedError)
-    assert world.coordinator.heard == ["init"]
+    assert isinstance(world.rig.results[0], errors.TransactionAbortedError)
+    assert world.coordinator.calls == ["init"]
 
 
-def test_a_commit_that_is_not_answered_can_be_tried_again(world):
+def test_timed_out_commit_can_be_retried(world):
     world.begin()
     world.send(0)
     silent = {"on": True}
@@ -232,11 +232,11 @@ def test_a_commit_that_is_not_answered_can_be_tried_again(world):
         world.run(world.transactions.abort())
     silent["on"] = False
     world.run(world.transactions.commit())
-    assert set(world.coordinator.heard[2:]) == {"commit"}
+    assert set(world.coordinator.calls[2:]) == {"commit"}
     world.begin()
 
 
-def test_offsets(world):
+def test_sends_offsets_to_the_transaction(world):
     offsets = {TopicPartition("t", 0): OffsetAndMetadata(5, "m", 1)}
     group = ConsumerGroupMetadata("g", 3, "member")
     with pytest.raises(errors.IllegalStateError, match="init_transactions"):
@@ -246,8 +246,8 @@ def test_offsets(world):
     world.coordinator.answers = {"TxnOffsetCommit": ["COORDINATOR_LOAD_IN_PROGRESS"]}
     world.run(world.transactions.send_offsets(offsets, group))
     world.run(world.transactions.commit())
-    told = ("group", "g", "member")
-    assert world.coordinator.heard == ["init", "offsets", told, told, "commit"]
+    commit = ("group", "g", "member")
+    assert world.coordinator.calls == ["init", "offsets", commit, commit, "commit"]
     world.begin()
     world.coordinator.answers = {"TxnOffsetCommit": ["ILLEGAL_GENERATION"]}
     with pytest.raises(errors.IllegalGenerationError):
@@ -256,7 +256,7 @@ def test_offsets(world):
     world.run(world.transactions.abort())
 
 
-def test_a_broker_without_transactions_says_so_at_once(world):
+def test_fails_fast_on_a_broker_without_transactions(world):
     for broker in world.rig.cluster.brokers.values():
         broker.versions = {24: (0, -1)}
         for wire in list(broker.wires):
@@ -267,7 +267,7 @@ def test_a_broker_without_transactions_says_so_at_once(world):
     assert world.rig.world.engine.now - start < 1
 
 
-def test_no_coordinator_within_max_block_ms(world):
+def test_times_out_without_a_coordinator_after_max_block_ms(world):
     world.coordinator.answers = {"FindCoordinator": ["COORDINATOR_NOT_AVAILABLE"] * 1_000}
     start = world.rig.world.engine.now
     with pytest.raises(errors.ClientTimeoutError) as caught:
@@ -276,7 +276,7 @@ def test_no_coordinator_within_max_block_ms(world):
     assert 5 <= world.rig.world.engine.now - start < 6
 
 
-def test_being_fenced_is_told_for_each_of_many_partitions():
+def test_fencing_fails_the_records_of_many_partitions():
     rig = Rig(topics={"t": 600}, transactional_id="x")
     coordinator, transactions = Coordinator(rig), rig.core.transactions
     rig.learn()
@@ -287,25 +287,25 @@ def test_being_fenced_is_told_for_each_of_many_partitions():
         assert rig.send(partition, partition)
     with pytest.raises(errors.ProducerFencedError):
         rig.world.run(transactions.commit())
-    assert len(rig.told) == 600 and not rig.core.accumulator.incomplete
-    assert {type(told) for told in rig.told.values()} == {errors.ProducerFencedError}
+    assert len(rig.results) == 600 and not rig.core.accumulator.incomplete
+    assert {type(error) for error in rig.results.values()} == {errors.ProducerFencedError}
 
 
-def test_a_commit_that_is_cancelled_can_only_be_committed_again(world):
-    """As when asyncio.wait_for gives up, or by Ctrl-C: the coordinator may have done it."""
+def test_canceled_commit_can_only_be_retried(world):
+    """After an asyncio.wait_for timeout or Ctrl-C, the coordinator may have committed."""
     world.begin()
     world.send(0)
     engine = world.rig.world.engine
     committing = engine.spawn(world.transactions.commit())
-    world.rig.world.run_until(lambda: "commit" in world.coordinator.heard)
+    world.rig.world.run_until(lambda: "commit" in world.coordinator.calls)
     committing.cancel()
     engine.run(engine.now)
     assert world.transactions.state == "unsure"
     world.run(world.transactions.commit())
-    assert world.coordinator.heard == ["init", "add", "commit", "commit"]
+    assert world.coordinator.calls == ["init", "add", "commit", "commit"]
 
 
-def test_before_that_it_can_be_aborted(world):
+def test_commit_canceled_before_end_txn_can_be_aborted(world):
     world.begin()
     world.send(0)
     engine = world.rig.world.engine
@@ -314,13 +314,13 @@ def test_before_that_it_can_be_aborted(world):
     committing.cancel()
     engine.run(engine.now)
     world.run(world.transactions.abort())
-    assert "commit" not in world.coordinator.heard
+    assert "commit" not in world.coordinator.calls
     world.begin()
     world.send(1)
     world.run(world.transactions.commit())
 
 
-def test_what_each_record_raises_does_not_grow(world):
+def test_traceback_does_not_grow_when_an_error_is_raised_repeatedly(world):
     world.begin()
     world.coordinator.answers["AddPartitionsToTxn"] = ["PRODUCER_FENCED"]
     world.send(0)
@@ -333,8 +333,8 @@ def test_what_each_record_raises_does_not_grow(world):
 
 
 @pytest.mark.parametrize("is_silent", [False, True])
-def test_closing_aborts_what_is_open(world, is_silent):
-    """Or readers of what is committed would wait for transaction_timeout_ms."""
+def test_close_aborts_the_open_transaction(world, is_silent):
+    """Otherwise read_committed consumers would wait for transaction_timeout_ms."""
     world.begin()
     world.send(0)
     world.rig.flush()
@@ -343,4 +343,4 @@ def test_closing_aborts_what_is_open(world, is_silent):
     began = world.rig.world.engine.now
     world.run(world.rig.core.close(None))
     assert world.rig.world.engine.now - began < 10
-    assert world.coordinator.heard == ["init", "add", "abort"]
+    assert world.coordinator.calls == ["init", "add", "abort"]

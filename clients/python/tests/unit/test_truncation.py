@@ -1,4 +1,4 @@
-"""Another leader that lacks what was read (KIP-320)."""
+"""Truncation detection when a new leader lacks records that were already read (KIP-320)."""
 
 import pytest
 from readers import Reader
@@ -9,7 +9,7 @@ TP = TopicPartition("t", 0)
 
 
 def moved(reader, keep, new=0):
-    """Another leader, which has that many of the records, and so many of its own."""
+    """Elect a new leader that keeps the first `keep` records and appends `new` of its own."""
     partition = reader.cluster.topics["t"][0]
     reader.cluster.ends["t", 0, partition.epoch] = (partition.epoch, keep)
     partition.leader = 3 - partition.leader
@@ -30,7 +30,7 @@ def read_ten(**options):
     return reader
 
 
-def test_a_leader_that_has_everything_is_asked_once():
+def test_validates_once_against_a_leader_with_the_full_log():
     reader = read_ten()
     assert reader.cluster.epochs_asked == []
     moved(reader, 10, 3)
@@ -40,7 +40,7 @@ def test_a_leader_that_has_everything_is_asked_once():
 
 
 @pytest.mark.parametrize("new", [0, 2, 4, 9])
-def test_what_was_written_instead_is_read(new):
+def test_reads_the_records_that_replaced_the_truncated_ones(new):
     reader = read_ten()
     moved(reader, 6, new)
     reader.poll_until(lambda: len(reader.read) == 10 + new or (new == 0 and reader.core.partition(TP).position == 6))
@@ -50,7 +50,7 @@ def test_what_was_written_instead_is_read(new):
     reader.close()
 
 
-def test_an_epoch_that_nobody_knows_begins_anew():
+def test_resets_the_position_if_the_epoch_is_unknown():
     reader = read_ten()
     moved(reader, 6, 8)
     reader.cluster.ends["t", 0, 0] = (-1, -1)
@@ -58,17 +58,17 @@ def test_an_epoch_that_nobody_knows_begins_anew():
     reader.close()
 
 
-def test_without_a_policy_it_is_told():
+def test_raises_log_truncation_error_without_a_reset_policy():
     reader = read_ten(auto_offset_reset="none")
     moved(reader, 6, 8)
-    with pytest.raises(errors.LogTruncationError, match="t-0 at 10, and the log ends at 6"):
+    with pytest.raises(errors.LogTruncationError, match="t-0 at 10, but the log was truncated to 6"):
         reader.poll(60)
     reader.world.run(reader.core.seek(TP, 6))
     reader.poll_until(lambda: reader.offsets(0)[10:] == list(range(6, 14)))
     reader.close()
 
 
-def test_what_was_fetched_before_comes_first():
+def test_returns_buffered_records_before_validating():
     reader = Reader()
     reader.cluster.fill("t", 0, 7)
     reader.assign(0)
@@ -82,7 +82,7 @@ def test_what_was_fetched_before_comes_first():
 
 
 @pytest.mark.parametrize("code", ["NOT_LEADER_OR_FOLLOWER", "UNKNOWN_LEADER_EPOCH", "UNKNOWN_SERVER_ERROR"])
-def test_it_is_asked_again_until_it_is_told(code):
+def test_retries_validation_until_it_succeeds(code):
     reader = read_ten()
     refused = []
 
@@ -99,7 +99,7 @@ def test_it_is_asked_again_until_it_is_told(code):
     reader.close()
 
 
-def test_a_broker_that_does_not_tell():
+def test_skips_validation_on_a_broker_without_support():
     reader = read_ten()
     for broker in reader.cluster.brokers.values():
         broker.versions[23] = (0, 1)
@@ -110,7 +110,7 @@ def test_a_broker_that_does_not_tell():
     reader.close()
 
 
-def test_committed_positions_are_looked_at_too():
+def test_validates_committed_positions_too():
     reader = Reader(group_id="g")
     reader.cluster.fill("t", 0, 10)
     reader.cluster.committed["t", 0] = 8

@@ -1,4 +1,4 @@
-"""The instances that Kafka's own classes wrote, the same ones that prove the TypeScript codec."""
+"""Checks the generated messages against vectors written by Kafka, the same ones the TypeScript codec uses."""
 
 import base64
 import gzip
@@ -30,13 +30,13 @@ def snake(name):
 
 
 def compare(value, expected, path):
-    """The JSON of Kafka beside what was decoded; the JSON says which form it has."""
+    """Compare a decoded value with Kafka's JSON, whose type selects the comparison."""
     if isinstance(expected, dict):
         for key, inner in expected.items():
             if not hasattr(value, snake(key)):
                 assert value is None or key not in type(value).__slots__, f"{path}.{key}"
             if value is None:
-                return  # A struct of defaults, left out on the wire.
+                return  # A struct with only default values is omitted on the wire.
             compare(getattr(value, snake(key)), inner, f"{path}.{key}")
     elif isinstance(expected, list):
         assert value is not None and len(value) == len(expected), path
@@ -52,7 +52,7 @@ def compare(value, expected, path):
 
 
 @pytest.mark.parametrize("name", sorted(HOMES))
-def test_every_version_both_ways(name):
+def test_decodes_and_encodes_every_version(name):
     mine = [vector for vector in vectors_by_name[name]]
     assert mine
     cls = message_class(name)

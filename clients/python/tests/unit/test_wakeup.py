@@ -1,4 +1,4 @@
-"""`wakeup` ends an iteration although more records are waiting, as a signal handler needs it."""
+"""`wakeup` ends an iteration even if more records are buffered, which signal handlers rely on."""
 
 import asyncio
 
@@ -12,7 +12,7 @@ ONE = TopicPartition("t", 0)
 
 
 def give_records(consumer):
-    """Two batches of three, as if they had been fetched."""
+    """Buffer two batches of three records, as if they had been fetched."""
     partition = consumer._core.partitions[ONE]
     partition.seek(0)
     data = batch(0, [b"0", b"1", b"2"]) + batch(3, [b"3", b"4", b"5"])
@@ -20,7 +20,7 @@ def give_records(consumer):
 
 
 @pytest.mark.parametrize("last", [0, 2, 3, 5])
-def test_an_iteration_ends_behind_the_record_in_hand(silent, last):
+def test_iteration_stops_after_the_current_record(silent, last):
     with Consumer(bootstrap_servers=silent) as consumer:
         consumer.assign([ONE])
         give_records(consumer)
@@ -36,7 +36,7 @@ def test_an_iteration_ends_behind_the_record_in_hand(silent, last):
 
 
 @pytest.mark.parametrize("last", [0, 2, 3, 5])
-def test_an_asyncio_iteration_ends_behind_the_record_in_hand(silent, last):
+def test_asyncio_iteration_stops_after_the_current_record(silent, last):
     async def run():
         async with aio.Consumer(bootstrap_servers=silent) as consumer:
             await consumer.assign([ONE])

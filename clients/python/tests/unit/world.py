@@ -1,6 +1,6 @@
-"""A world without sockets and clocks: brokers in memory behind the core's ports, time that is a number.
+"""A simulated world: in-memory brokers behind the core's ports, with simulated time.
 
-Everything random comes from one seed, so what fails once fails again.
+All randomness comes from one seed, so failures are reproducible.
 """
 
 import importlib
@@ -9,7 +9,7 @@ from struct import unpack_from
 
 from gofka._core import record_batch
 from gofka._core.client import Client
-from gofka._core.options import Common, Given
+from gofka._core.options import Common, OptionReader
 from gofka._core.tasks import Engine, Promise
 from gofka._protocol.registry import HOMES
 from gofka.errors import BY_CODE
@@ -35,7 +35,7 @@ class World:
     def __init__(self, seed=0):
         self.random = random.Random(seed)
         self.engine = Engine(0.0, random.Random(seed + 1))
-        #: By (host, port).
+        #: Servers by (host, port).
         self.listeners = {}
         self.connects = 0
 
@@ -55,7 +55,7 @@ class World:
         return promise
 
     def run(self, coroutine, limit_s=3600.0):
-        """Run until the coroutine is done; time passes as fast as there is something to do."""
+        """Run until the coroutine is done, skipping idle time."""
         task = self.engine.spawn(coroutine)
         self.run_until(lambda: task.done, limit_s)
         return task.result()
@@ -65,14 +65,14 @@ class World:
         due = self.engine.run(self.engine.now)
         while not condition():
             if due is None:
-                raise AssertionError("nothing is left to happen")
+                raise AssertionError("deadlock: nothing is scheduled")
             if due > end:
-                raise AssertionError(f"not within {limit_s} s")
+                raise AssertionError(f"timed out after {limit_s} s")
             due = self.engine.run(due)
 
     def client(self, **options):
         options.setdefault("bootstrap_servers", "one:1")
-        return Client(self, Common(Given(options)))
+        return Client(self, Common(OptionReader(options)))
 
 
 class Wire:
@@ -118,7 +118,7 @@ class Wire:
 
 
 class Parrot:
-    """A server that says one thing whenever it hears something."""
+    """A server that sends the same reply to everything."""
 
     def __init__(self, said):
         self.said = said
@@ -134,7 +134,7 @@ class Parrot:
 
 
 class Cluster:
-    """Some brokers with the same topics. `trouble` decides what goes wrong, request by request."""
+    """Brokers that share topics. `trouble` chooses a fault for each request."""
 
     def __init__(self, world, brokers=2, topics=None):
         self.world = world
@@ -161,11 +161,11 @@ class Partition:
         self.leader = leader
         self.epoch = 0
         self.values = []
-        #: By producer id: its epoch, next sequence, and the batches it wrote last.
+        #: Epoch, next sequence and recent batches for each producer id.
         self.producers = {}
 
     def append(self, batch, size_max=1 << 20):
-        """The error's name or None, and the base offset."""
+        """Append a batch, and return the error name (or None) and the base offset."""
         if batch.size > size_max:
             return "MESSAGE_TOO_LARGE", -1
         records = batch.records("", 0)
@@ -189,7 +189,7 @@ class Partition:
 
 
 class Broker:
-    """One broker: takes a request apart and answers it by the method of its name."""
+    """A broker that decodes each request and dispatches it to a method named after the API."""
 
     def __init__(self, cluster, node_id):
         self.cluster = cluster
@@ -198,7 +198,7 @@ class Broker:
         self.wires = set()
         self.versions = {}
         self.size_max = 1 << 20
-        #: After each Produce it does not read from the client for so long, and says so (KIP-219).
+        #: After each Produce, report this throttle time and stop reading for that long (KIP-219).
         self.throttle_s = 0.0
         self.asked = []
 
@@ -255,7 +255,7 @@ class Broker:
             self._answer(wire, head + answer.encode(version))
 
     def _answer(self, wire, data):
-        # Answers of one connection stay in order.
+        # Responses on one connection stay in order.
         delay = 0.001 + self.world.random.random() * 0.005
         at = max(self.world.engine.now + delay, getattr(wire, "last_answer", 0.0) + 1e-6)
         wire.last_answer = at
@@ -279,9 +279,9 @@ class Broker:
             if partitions is None:
                 topics.append(cls.Topic(3, name))
                 continue
-            told = [cls.Topic.Partition(0, i, each.leader, each.epoch, [1], [1])
+            described = [cls.Topic.Partition(0, i, each.leader, each.epoch, [1], [1])
                     for i, each in enumerate(partitions)]
-            topics.append(cls.Topic(0, name, name.encode().ljust(16, b"\1"), False, told))
+            topics.append(cls.Topic(0, name, name.encode().ljust(16, b"\1"), False, described))
         brokers = [cls.Broker(i, "broker", i) for i in self.cluster.brokers]
         return cls(0, brokers, "world", 1, topics)
 

@@ -1,8 +1,7 @@
-"""The command ``gofka-py``: produce, consume, topics, groups, perf.
+"""The ``gofka-py`` command: produce, consume, topics, groups and perf.
 
-Place in the flow: each subcommand is a module beside this one and uses the package as applications do.
-Results go to stdout, progress and complaints to stderr. Exit codes: 0 done, 1 it failed, 2 used wrongly,
-130 stopped by Ctrl-C.
+Each subcommand is a module in this package and uses the client's public API. Results go to stdout, and
+progress and errors to stderr. Exit codes: 0 success, 1 failure, 2 usage error, 130 Ctrl-C.
 """
 
 from __future__ import annotations
@@ -20,7 +19,7 @@ def _parser() -> argparse.ArgumentParser:
     from . import consume, groups, perf, produce, topics
 
     parser = argparse.ArgumentParser(
-        prog="gofka-py", description="Talks to Gofka and to Apache Kafka."
+        prog="gofka-py", description="Command-line client for Gofka and Apache Kafka."
     )
     parser.add_argument("--version", action="version", version=f"gofka {__version__}")
     commands = parser.add_subparsers(dest="command", metavar="COMMAND", required=True)
@@ -30,7 +29,7 @@ def _parser() -> argparse.ArgumentParser:
 
 
 def main(words: Optional[List[str]] = None) -> int:
-    """Carries out one command; answers the exit code."""
+    """Run one command and return its exit code."""
     options = _parser().parse_args(words)
     try:
         options.run(options)
@@ -38,7 +37,7 @@ def main(words: Optional[List[str]] = None) -> int:
     except KeyboardInterrupt:
         return 130
     except BrokenPipeError:
-        # Whoever read our output has seen enough; Python would complain once more at its end.
+        # The reader closed the pipe. Redirect stdout, or Python would report the error again at exit.
         os.dup2(os.open(os.devnull, os.O_WRONLY), sys.stdout.fileno())
         return 0
     except ConfigurationError as error:

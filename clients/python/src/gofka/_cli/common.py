@@ -1,7 +1,4 @@
-"""What the subcommands share: connection options, and how progress is shown.
-
-Place in the flow: produce.py, consume.py, topics.py, groups.py and perf.py use it.
-"""
+"""Helpers shared by the subcommands: connection options, progress output and tables."""
 
 from __future__ import annotations
 
@@ -14,7 +11,7 @@ from typing import Any, Callable, Dict, List, Optional, Sequence
 from .._errors import ConfigurationError
 
 Run = Callable[[argparse.Namespace], None]
-#: A terminal is told more often than a file.
+#: Progress updates are more frequent on a terminal than in a file.
 _TERMINAL_EVERY_S = 0.2
 _FILE_EVERY_S = 5.0
 _ESCAPES = {b"t": b"\t", b"n": b"\n", b"r": b"\r", b"0": b"\0", b"\\": b"\\"}
@@ -54,12 +51,12 @@ def connection(parser: argparse.ArgumentParser) -> None:
         action="append",
         default=[],
         metavar="NAME=VALUE",
-        help="any option of the client, such as security_protocol=SASL_SSL; may be given many times",
+        help="set a client option, such as security_protocol=SASL_SSL; repeatable",
     )
 
 
 def _is_text(name: str) -> bool:
-    """Names and passwords may look like numbers."""
+    """Return True for options that stay strings, since names and passwords may look like numbers."""
     is_secret = name.startswith(("sasl_", "ssl_")) and name not in ("ssl_check_hostname", "sasl_delegation_token")
     return is_secret or name in _NAMES
 
@@ -78,7 +75,7 @@ def _value(text: str) -> Any:
 
 
 def client_options(options: argparse.Namespace, **more: Any) -> Dict[str, Any]:
-    """Keywords for a client."""
+    """Build the keyword arguments for a client."""
     given: Dict[str, Any] = {"bootstrap_servers": options.bootstrap, **more}
     for pair in options.option:
         name, equals, value = pair.partition("=")
@@ -89,8 +86,7 @@ def client_options(options: argparse.Namespace, **more: Any) -> Dict[str, Any]:
 
 
 class Progress:
-    """Says on stderr how far long work has come: a line that changes on a terminal, a line now and then
-    elsewhere."""
+    """Reports progress on stderr. Updates one line on a terminal, and otherwise prints a line periodically."""
 
     def __init__(self, what: str, total: Optional[int] = None, quiet: bool = False) -> None:
         self._what = what
@@ -130,7 +126,7 @@ class Progress:
 
 
 def table(head: Sequence[str], rows: Sequence[Sequence[Any]]) -> None:
-    """Columns as wide as they must be; without colours, so that others can read it."""
+    """Print aligned columns, without colors so that scripts can parse them."""
     texts: List[List[str]] = [list(head)] + [[str(cell) for cell in row] for row in rows]
     widths = [max(len(row[place]) for row in texts) for place in range(len(head))]
     for row in texts:

@@ -1,7 +1,4 @@
-"""``gofka-py consume``: records to stdout, one on each line or as JSON.
-
-Place in the flow: see __init__.py.
-"""
+"""``gofka-py consume`` prints records to stdout, one per line, as text or JSON."""
 
 from __future__ import annotations
 
@@ -21,24 +18,24 @@ from .common import Progress, client_options, subcommand, unescaped
 def add_to(commands: Any) -> None:
     parser = subcommand(commands, "consume", "Read records.", run)
     parser.add_argument("topics", nargs="+", metavar="TOPIC")
-    parser.add_argument("-g", "--group", help="share the topics with the others of this group")
+    parser.add_argument("-g", "--group", help="join this consumer group")
     parser.add_argument(
         "-o",
         "--offset",
         default=None,
         metavar="WHERE",
-        help="earliest (default), latest, or a number, which needs --partition",
+        help="earliest (default), latest, or an offset (requires --partition)",
     )
     parser.add_argument("-p", "--partition", type=int, help="read only this partition")
-    parser.add_argument("-c", "--count", type=int, help="end after so many records")
-    parser.add_argument("-e", "--exit-at-end", action="store_true", help="end when all is read that there is")
-    parser.add_argument("-J", "--json", action="store_true", help="one JSON object for each record")
-    parser.add_argument("-K", "--key-separator", metavar="TEXT", help="also write the key, and this text between key and value")
-    parser.add_argument("-q", "--quiet", action="store_true", help="no progress")
+    parser.add_argument("-c", "--count", type=int, help="exit after this many records")
+    parser.add_argument("-e", "--exit-at-end", action="store_true", help="exit after reading all existing records")
+    parser.add_argument("-J", "--json", action="store_true", help="print each record as a JSON object")
+    parser.add_argument("-K", "--key-separator", metavar="TEXT", help="print the key and this separator before each value")
+    parser.add_argument("-q", "--quiet", action="store_true", help="don't show progress")
 
 
 def _text(data: Optional[bytes]) -> Dict[str, Any]:
-    """As text where it is one, else in base64."""
+    """Represent data as text if it's valid UTF-8, and as base64 otherwise."""
     if data is None:
         return {"text": None}
     try:
@@ -48,7 +45,7 @@ def _text(data: Optional[bytes]) -> Dict[str, Any]:
 
 
 def _json(record: ConsumerRecord) -> bytes:
-    told: Dict[str, Any] = {
+    fields: Dict[str, Any] = {
         "topic": record.topic,
         "partition": record.partition,
         "offset": record.offset,
@@ -57,7 +54,7 @@ def _json(record: ConsumerRecord) -> bytes:
         "key": _text(record.key),
         "value": _text(record.value),
     }
-    return json.dumps(told, ensure_ascii=False).encode() + b"\n"
+    return json.dumps(fields, ensure_ascii=False).encode() + b"\n"
 
 
 def _plain(record: ConsumerRecord, separator: Optional[bytes]) -> bytes:
@@ -72,7 +69,7 @@ def run(options: argparse.Namespace) -> None:
 
     where = options.offset or "earliest"
     if where.isdecimal() and options.partition is None:
-        raise ConfigurationError(f"-o {where} is an offset of one partition: name it with -p")
+        raise ConfigurationError(f"-o {where} is an offset, so it needs a partition; add -p")
     more: Dict[str, Any] = {
         "auto_offset_reset": "earliest" if where.isdecimal() else where,
         "allow_auto_create_topics": False,
@@ -94,7 +91,7 @@ def run(options: argparse.Namespace) -> None:
 
 
 def _stop_on_sigterm(consumer: Any) -> List[int]:
-    """A list that is not empty any more when the process is to end."""
+    """Install a SIGTERM handler, and return a list that becomes non-empty when it fires."""
     stopped: List[int] = []
 
     def stop(number: int, _: Any) -> None:
@@ -109,9 +106,9 @@ def _stop_on_sigterm(consumer: Any) -> List[int]:
 def _check_topic(consumer: Any, topic: str, partition: Optional[int]) -> None:
     known = consumer.partitions_for_topic(topic)
     if not known:
-        raise GofkaError(f"there is no topic {topic}; `gofka-py topics list` shows those there are")
+        raise GofkaError(f"topic {topic} does not exist; run `gofka-py topics list` to see all topics")
     if partition is not None and partition not in known:
-        raise GofkaError(f"{topic} has {len(known)} partitions, from 0 on, and no {partition}")
+        raise GofkaError(f"topic {topic} has {len(known)} partitions, numbered from 0; partition {partition} does not exist")
 
 
 def _choose(consumer: Any, options: argparse.Namespace, where: str) -> None:
@@ -126,7 +123,7 @@ def _choose(consumer: Any, options: argparse.Namespace, where: str) -> None:
 
 
 def _ends(consumer: Any, options: argparse.Namespace) -> Optional[Dict[TopicPartition, int]]:
-    """What has to be read; None: for ever. Without a group only, where all partitions are ours."""
+    """Return the end offsets of non-empty partitions for --exit-at-end, or None to read forever."""
     if not options.exit_at_end:
         return None
     partitions: List[TopicPartition] = []

@@ -1,7 +1,4 @@
-"""``gofka-py groups``: list, describe with lag, delete, move offsets.
-
-Place in the flow: see __init__.py.
-"""
+"""``gofka-py groups`` lists, describes and deletes groups, and resets their offsets."""
 
 from __future__ import annotations
 
@@ -16,12 +13,12 @@ from .common import client_options, subcommand, table
 def add_to(commands: Any) -> None:
     parser = subcommand(commands, "groups", "List, describe, reset and delete consumer groups.", None)
     actions = parser.add_subparsers(dest="action", metavar="ACTION", required=True)
-    subcommand(actions, "list", "All groups.", _list)
-    describe = subcommand(actions, "describe", "Members, offsets and lag.", _describe)
+    subcommand(actions, "list", "List all groups.", _list)
+    describe = subcommand(actions, "describe", "Show members, offsets and lag.", _describe)
     describe.add_argument("groups", nargs="+", metavar="GROUP")
-    delete = subcommand(actions, "delete", "Delete groups without members.", _delete)
+    delete = subcommand(actions, "delete", "Delete empty groups.", _delete)
     delete.add_argument("groups", nargs="+", metavar="GROUP")
-    move = subcommand(actions, "reset", "Move the offsets of a group without members.", _reset)
+    move = subcommand(actions, "reset", "Reset the offsets of an empty group.", _reset)
     move.add_argument("group")
     move.add_argument("topics", nargs="+", metavar="TOPIC")
     move.add_argument("--to", required=True, metavar="WHERE", help="earliest, latest, an offset, or @MILLISECONDS")

@@ -1,7 +1,4 @@
-"""``gofka-py perf``: how many records a second, and how long one takes.
-
-Place in the flow: see __init__.py.
-"""
+"""``gofka-py perf`` measures throughput and latency."""
 
 from __future__ import annotations
 
@@ -15,18 +12,18 @@ from .common import Progress, client_options, subcommand
 
 
 def add_to(commands: Any) -> None:
-    parser = subcommand(commands, "perf", "Measure.", None)
+    parser = subcommand(commands, "perf", "Measure throughput and latency.", None)
     actions = parser.add_subparsers(dest="action", metavar="ACTION", required=True)
     produce = subcommand(actions, "produce", "Write records as fast as possible.", _produce)
     consume = subcommand(actions, "consume", "Read records as fast as possible.", _consume)
-    latency = subcommand(actions, "latency", "Write records one by one, each after the last is acknowledged.", _latency)
+    latency = subcommand(actions, "latency", "Write records one at a time and measure their latency.", _latency)
     for each, count in ((produce, 100_000), (consume, 100_000), (latency, 1_000)):
         each.add_argument("topic")
-        each.add_argument("-n", "--count", type=int, default=count, help="records (default %(default)s)")
-        each.add_argument("-J", "--json", action="store_true", help="the result as JSON")
-        each.add_argument("-q", "--quiet", action="store_true", help="no progress")
+        each.add_argument("-n", "--count", type=int, default=count, help="number of records (default %(default)s)")
+        each.add_argument("-J", "--json", action="store_true", help="print the result as JSON")
+        each.add_argument("-q", "--quiet", action="store_true", help="don't show progress")
         if each is not consume:
-            each.add_argument("-s", "--size", type=int, default=100, help="bytes each (default %(default)s)")
+            each.add_argument("-s", "--size", type=int, default=100, help="record size in bytes (default %(default)s)")
             each.add_argument("-z", "--compression", help="gzip, snappy, lz4 or zstd")
 
 
@@ -103,5 +100,5 @@ def _latency(options: argparse.Namespace) -> None:
     times.sort()
     shares = {"p50_ms": 0.5, "p90_ms": 0.9, "p99_ms": 0.99, "max_ms": 1.0}
     places = {name: min(len(times) - 1, int(len(times) * share)) for name, share in shares.items()}
-    told = {name: round(times[place], 3) for name, place in places.items()}
-    _report(options, {"records": options.count, **told})
+    percentiles = {name: round(times[place], 3) for name, place in places.items()}
+    _report(options, {"records": options.count, **percentiles})

@@ -1,7 +1,4 @@
-"""``gofka-py produce``: records from stdin or files, one for each line.
-
-Place in the flow: see __init__.py.
-"""
+"""``gofka-py produce`` sends each line of stdin or of the given files as a record."""
 
 from __future__ import annotations
 
@@ -13,22 +10,22 @@ from typing import Any, BinaryIO, Iterator, List, Optional, Tuple
 from .._errors import ConfigurationError, GofkaError
 from .common import Progress, client_options, subcommand, unescaped
 
-_FAILURES_TOLD = 5
+_FAILURES_SHOWN = 5
 
 
 def add_to(commands: Any) -> None:
-    parser = subcommand(commands, "produce", "Write records: each line is one.", run)
+    parser = subcommand(commands, "produce", "Write each input line as a record.", run)
     parser.add_argument("topic")
-    parser.add_argument("files", nargs="*", help="files to read; standard input if none is named")
-    parser.add_argument("-K", "--key-separator", metavar="TEXT", help=r"split each line at this text, such as : or \t, into key and value")
-    parser.add_argument("-k", "--key", help="the key of all records")
-    parser.add_argument("-p", "--partition", type=int, help="(default: by the key)")
+    parser.add_argument("files", nargs="*", help="files to read (default: standard input)")
+    parser.add_argument("-K", "--key-separator", metavar="TEXT", help=r"split each line into key and value at this separator, such as : or \t")
+    parser.add_argument("-k", "--key", help="key for all records")
+    parser.add_argument("-p", "--partition", type=int, help="partition to write to (default: chosen by key)")
     parser.add_argument(
-        "-H", "--header", action="append", default=[], metavar="NAME=VALUE", help="may be given many times"
+        "-H", "--header", action="append", default=[], metavar="NAME=VALUE", help="add a header; repeatable"
     )
     parser.add_argument("-z", "--compression", help="gzip, snappy, lz4 or zstd")
-    parser.add_argument("-0", "--null", metavar="TEXT", help="write null where the value is this text")
-    parser.add_argument("-q", "--quiet", action="store_true", help="no progress")
+    parser.add_argument("-0", "--null", metavar="TEXT", help="send null for values equal to this text")
+    parser.add_argument("-q", "--quiet", action="store_true", help="don't show progress")
 
 
 def _headers(pairs: List[str]) -> List[Tuple[str, bytes]]:
@@ -50,7 +47,7 @@ def _lines(files: List[str]) -> Iterator[bytes]:
 
 
 def _lines_of(file: BinaryIO, name: str) -> Iterator[bytes]:
-    """Without their ends, which on Windows have two letters, and without the mark in front of all."""
+    """Yield lines without their LF or CRLF ending, and without a leading byte order mark."""
     for number, line in enumerate(file):
         if number == 0:
             if line.startswith((codecs.BOM_UTF16_LE, codecs.BOM_UTF16_BE)):
@@ -94,7 +91,7 @@ def run(options: argparse.Namespace) -> None:
                 break
         producer.flush()
     progress.done()
-    for error in failures[:_FAILURES_TOLD]:
+    for error in failures[:_FAILURES_SHOWN]:
         print(f"gofka-py: {error}", file=sys.stderr)
     if failures:
         raise GofkaError(f"{len(failures)} records were not delivered")

@@ -1,6 +1,5 @@
-"""``gofka-py topics``: list, describe, create, delete, add partitions, show and change configs.
-
-Place in the flow: see __init__.py.
+"""``gofka-py topics`` lists, describes, creates and deletes topics, and changes their partitions and
+configs.
 """
 
 from __future__ import annotations
@@ -16,25 +15,25 @@ from .common import client_options, subcommand, table
 def add_to(commands: Any) -> None:
     parser = subcommand(commands, "topics", "List, describe, create, change and delete topics.", None)
     actions = parser.add_subparsers(dest="action", metavar="ACTION", required=True)
-    listing = subcommand(actions, "list", "Names of all topics.", _list)
-    listing.add_argument("-a", "--all", action="store_true", help="also Kafka's internal topics")
-    describe = subcommand(actions, "describe", "Partitions, leaders, replicas and offsets.", _describe)
+    listing = subcommand(actions, "list", "List all topics.", _list)
+    listing.add_argument("-a", "--all", action="store_true", help="include internal topics")
+    describe = subcommand(actions, "describe", "Show partitions, leaders, replicas and offsets.", _describe)
     describe.add_argument("topics", nargs="+", metavar="TOPIC")
-    create = subcommand(actions, "create", "Make topics.", _create)
+    create = subcommand(actions, "create", "Create topics.", _create)
     create.add_argument("topics", nargs="+", metavar="TOPIC")
-    create.add_argument("-p", "--partitions", type=int, default=-1, help="(default: that of the broker)")
-    create.add_argument("-r", "--replicas", type=int, default=-1, help="(default: that of the broker)")
+    create.add_argument("-p", "--partitions", type=int, default=-1, help="(default: the broker's setting)")
+    create.add_argument("-r", "--replicas", type=int, default=-1, help="(default: the broker's setting)")
     create.add_argument("-s", "--set", action="append", default=[], metavar="NAME=VALUE")
-    delete = subcommand(actions, "delete", "Delete topics with all that is in them.", _delete)
+    delete = subcommand(actions, "delete", "Delete topics and their records.", _delete)
     delete.add_argument("topics", nargs="+", metavar="TOPIC")
-    grow = subcommand(actions, "grow", "Give a topic more partitions.", _grow)
+    grow = subcommand(actions, "grow", "Add partitions to a topic.", _grow)
     grow.add_argument("topic")
-    grow.add_argument("count", type=int, help="the number of partitions that it is to have in all")
-    configs = subcommand(actions, "configs", "Show configs; change them with --set and --unset.", _configs)
+    grow.add_argument("count", type=int, help="new total number of partitions")
+    configs = subcommand(actions, "configs", "Show configs, or change them with --set and --unset.", _configs)
     configs.add_argument("topic")
     configs.add_argument("-s", "--set", action="append", default=[], metavar="NAME=VALUE")
     configs.add_argument("-u", "--unset", action="append", default=[], metavar="NAME")
-    configs.add_argument("-a", "--all", action="store_true", help="defaults too")
+    configs.add_argument("-a", "--all", action="store_true", help="include default values")
 
 
 def _admin(options: argparse.Namespace) -> Any:

@@ -1,8 +1,6 @@
-"""Compression of record batches: gzip, snappy, LZ4 and zstd by Kafka's numbers.
+"""Compression for record batches: gzip, snappy, LZ4 and zstd, selected by Kafka's codec number.
 
-Place in the flow: the record batches call :func:`compress` when one is closed and :func:`decompress`
-when its records are first looked at. Every decompression is told how much may come out. A codec is
-loaded when it is first used.
+Each codec is imported on first use. Decompression always takes a limit on the output size.
 """
 
 from __future__ import annotations
@@ -14,7 +12,7 @@ from .errors import CodecError, MissingCodecError
 
 __all__ = ["CODECS", "CodecError", "MissingCodecError", "codec_number", "compress", "decompress"]
 
-#: What ``compression_type`` may be, and the number that stands in a batch's attributes.
+#: Codec numbers, as stored in a batch's attributes, by ``compression_type``.
 CODECS: Dict[str, int] = {"none": 0, "gzip": 1, "snappy": 2, "lz4": 3, "zstd": 4}
 _MODULES = {1: "gzip", 2: "snappy", 3: "lz4_frame", 4: "zstd"}
 _loaded: Dict[int, Any] = {}
@@ -22,29 +20,29 @@ _loaded: Dict[int, Any] = {}
 
 def _module(codec: int) -> Any:
     if codec not in _MODULES:
-        raise CodecError(f"the batch has the unknown compression type {codec}")
+        raise CodecError(f"the batch has unknown compression type {codec}")
     module = _loaded[codec] = import_module(f"gofka._codecs.{_MODULES[codec]}")
     return module
 
 
 def codec_number(name: Optional[str]) -> int:
-    """The number of a codec by its name; None is no compression.
+    """Return a codec's number. None means no compression.
 
-    :raises ValueError: there is no such codec.
-    :raises MissingCodecError: there is, but this interpreter cannot do it.
+    :raises ValueError: if the name is unknown.
+    :raises MissingCodecError: if the codec needs a package that isn't installed.
     """
     number = CODECS.get("none" if name is None else name)
     if number is None:
-        raise ValueError(f"compression_type is to be one of {', '.join(CODECS)}, not {name!r}")
+        raise ValueError(f"compression_type must be one of {', '.join(CODECS)}, not {name!r}")
     if number == 4:
         _module(number).require()
     return number
 
 
 def compress(codec: int, data: bytes, level: Optional[int] = None) -> bytes:
-    """``data`` in the codec of that number; ``level`` means what it means to the codec.
+    """Compress ``data``. The meaning of ``level`` depends on the codec.
 
-    :raises MissingCodecError: zstd without a package that can do it.
+    :raises MissingCodecError: if zstd isn't available.
     """
     if codec == 0:
         return data
@@ -53,10 +51,10 @@ def compress(codec: int, data: bytes, level: Optional[int] = None) -> bytes:
 
 
 def decompress(codec: int, data: Union[bytes, bytearray, memoryview], limit: int) -> bytes:
-    """What ``data`` comes to, at most ``limit`` bytes of it.
+    """Decompress ``data`` to at most ``limit`` bytes.
 
-    :raises CodecError: it is damaged, or comes to more, or there is no such codec.
-    :raises MissingCodecError: zstd without a package that can do it.
+    :raises CodecError: if the data is corrupt, the output exceeds the limit, or the codec is unknown.
+    :raises MissingCodecError: if zstd isn't available.
     """
     whole = data if isinstance(data, bytes) else bytes(data)
     if codec == 0:

@@ -1,15 +1,15 @@
-"""CRC-32C, the checksum of record batches: by a native package where there is one, else in Python.
+"""CRC-32C, the checksum of record batches. Uses a native package if one is installed.
 
-A loop over bytes is slow in Python, while XOR and shifts of huge integers run at the speed of memory.
-So the message is taken as integers, and shortened before the loop sees it. The checksum is the
-remainder of a polynomial mod P; P divides some polynomials of very few terms, such as
-x^6777 + x^484 + x^100 + 1. So x^6777 may be replaced by x^484 + x^100 + 1: the front of a message is
-taken off and XORed, three times shifted, onto what follows, and the remainder stays the same. Squaring
-doubles the exponents and keeps it a multiple of P, so there is one such polynomial for every size of
-message. Below some thousand bits, where no multiple of four terms exists, one of six does the same.
+In Python a loop over bytes is slow, but XOR and shifts on huge integers run at memory speed. So the
+fallback treats the message as an integer and shortens it before looping. The checksum is a polynomial's
+remainder mod P, and P divides some sparse polynomials, such as x^6777 + x^484 + x^100 + 1. Replacing
+x^6777 with x^484 + x^100 + 1 therefore keeps the remainder: remove the front of the message and XOR it
+onto the rest at three shifts. Squaring a multiple of P doubles its exponents, which gives one such
+polynomial for every message size. Below a few thousand bits there is no four-term multiple, so a
+six-term one is used.
 
-A long message goes block by block, with the eighth power of the first: whole bytes, few enough to stay in
-the processor's cache, and the same shifts and masks for each. What is left is one block.
+Long messages are folded block by block with the eighth power of the first polynomial. Blocks are whole
+bytes, fit in the CPU cache, and share the same shifts and masks. A single block remains at the end.
 """
 
 from __future__ import annotations
@@ -19,17 +19,17 @@ from typing import Any, Callable, Dict, List, Optional, Tuple, Union
 Buffer = Union[bytes, bytearray, memoryview]
 
 _POLYNOMIAL = 0x82F63B78
-#: A multiple of P of four terms, and one of six, by their exponents but 0.
+#: Nonzero exponents of a four-term and a six-term multiple of P.
 _LONG = (6777, 484, 100)
 _SHORT = (290, 136, 113, 107, 32)
-#: Bits from which the long multiple can be used, and below which the loop is as quick.
+#: Minimum size in bits for each multiple. Below the second, the byte loop is just as fast.
 _LONG_BITS_MIN = 16_000
 _SHORT_BITS_MIN = 500
-#: The eighth power of the long one takes off so many bytes, which is so many bits.
+#: Bytes that the eighth power of the long multiple removes in one step.
 _BLOCK = 6777
 _BITS, _B, _C = (exponent << 3 for exponent in _LONG)
 _MASK_B, _MASK_C = (1 << _B) - 1, (1 << _C) - 1
-#: Shorter messages are taken as of these sizes, with zeros in front.
+#: Shorter messages are padded to one of these sizes with leading zeros.
 _SIZES = (128, 256, 512, 1024, 2048, 4096, _BLOCK)
 
 
@@ -44,20 +44,20 @@ def _make_table() -> List[int]:
 
 _table = _make_table()
 
-#: How many bits to take off, their mask, and by how much to shift them, one after another; and what is left.
+#: Reduction steps (bits to remove, their mask, the shifts to apply), and the number of bits left.
 _Steps = Tuple[List[Tuple[int, int, Tuple[int, ...]]], int]
 _steps: Dict[int, _Steps] = {}
 
 
 def _steps_of(size: int) -> _Steps:
-    """How a message of that size is shortened."""
+    """Return the reduction steps for a message of this size."""
     found = _steps.get(size)
     if found is not None:
         return found
     steps, bits = [], size * 8
     while bits > _SHORT_BITS_MIN:
         exponents = _LONG if bits > _LONG_BITS_MIN else _SHORT
-        # The highest exponent is to be between a third and two thirds of what is left.
+        # Scale the highest exponent to between one third and two thirds of the remaining bits.
         double = 0
         while exponents[0] * 3 << double <= bits:
             double += 1
@@ -70,13 +70,13 @@ def _steps_of(size: int) -> _Steps:
 
 
 def crc32c_python(data: Buffer) -> int:
-    """The checksum without any package."""
+    """Compute the checksum in pure Python."""
     size = len(data)
     if size * 8 < _SHORT_BITS_MIN:
         return _loop(data, 0xFFFFFFFF) ^ 0xFFFFFFFF
     if size <= _BLOCK:
         block = next(each for each in _SIZES if each >= size)
-        # Bit 0 is the coefficient of the highest power: the order is reflected, as in all of CRC-32C.
+        # CRC-32C is reflected, so bit 0 is the coefficient of the highest power.
         number = (int.from_bytes(data, "little") ^ 0xFFFFFFFF) << (block - size) * 8
     else:
         block, number = _BLOCK, _fold_blocks(data, size)
@@ -90,16 +90,16 @@ def crc32c_python(data: Buffer) -> int:
 
 
 def _fold_blocks(data: Buffer, size: int) -> int:
-    """One block with the same remainder."""
+    """Fold the message into one block with the same remainder."""
     from_bytes = int.from_bytes
     p = (size - 1) % _BLOCK + 1
     number = from_bytes(data[:p], "little") << _BITS - 8 * p
-    # The first 32 bits are inverted; some may stand in the next block.
+    # Invert the first 32 bits, which may extend into the next block.
     number ^= 0xFFFFFFFF << _BITS - 8 * p
     over = number >> _BITS
     number ^= over << _BITS
     while p < size:
-        # What the block would put onto itself, and that put on in turn.
+        # Account for the bits that the block folds back onto itself, and for their own folding.
         low = number & _MASK_B ^ (number & _MASK_C) << _B - _C
         low ^= low << _B - _C ^ low << _B
         number ^= number >> _B ^ number >> _C ^ low << _BITS - 2 * _B
@@ -134,7 +134,7 @@ _chosen: Optional[Callable[[Any], int]] = None
 
 
 def crc32c(data: Buffer) -> int:
-    """The checksum, the quickest way there is."""
+    """Compute the checksum with the fastest available implementation."""
     global _chosen
     if _chosen is None:
         _chosen = _find_native() or crc32c_python

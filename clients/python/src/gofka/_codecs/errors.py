@@ -1,7 +1,4 @@
-"""Errors of the codecs.
-
-Place in the flow: raised below the record batches, which know the partition and offset.
-"""
+"""Codec errors."""
 
 from __future__ import annotations
 
@@ -11,4 +8,4 @@ __all__ = ["CodecError", "MissingCodecError"]
 
 
 class CodecError(CorruptBatchError):
-    """The bytes are not what the codec's format allows, or they come to more than the bound."""
+    """The compressed data is malformed, or it decompresses to more than the limit."""

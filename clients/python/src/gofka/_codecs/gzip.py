@@ -1,7 +1,4 @@
-"""gzip (RFC 1952) through the standard library's zlib, for codec 1.
-
-Place in the flow: _codecs/__init__.py calls it.
-"""
+"""Codec 1: gzip (RFC 1952), using the standard library's zlib."""
 
 from __future__ import annotations
 
@@ -14,13 +11,13 @@ _GZIP = 31
 
 
 def compress(data: bytes, level: Optional[int] = None) -> bytes:
-    """``level``: -1 to 9; zlib's own choice when None."""
+    """Compress at ``level`` -1 to 9. None uses zlib's default."""
     packer = zlib.compressobj(-1 if level is None else level, zlib.DEFLATED, _GZIP)
     return packer.compress(data) + packer.flush()
 
 
 def decompress(data: bytes, limit: int) -> bytes:
-    """Of one or several members; at most ``limit`` bytes."""
+    """Decompress one or more gzip members to at most ``limit`` bytes."""
     parts: List[bytes] = []
     room = limit
     rest = data
@@ -31,9 +28,9 @@ def decompress(data: bytes, limit: int) -> bytes:
         except zlib.error as error:
             raise CodecError(f"gzip: {error}") from None
         if len(part) > room:
-            raise CodecError("gzip: the data is larger than allowed when decompressed")
+            raise CodecError("gzip: decompressed data exceeds the size limit")
         if not unpacker.eof:
-            raise CodecError("gzip: the end of the data is missing")
+            raise CodecError("gzip: truncated data")
         parts.append(part)
         room -= len(part)
         rest = unpacker.unused_data

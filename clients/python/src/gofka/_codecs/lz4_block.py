@@ -1,8 +1,4 @@
-"""LZ4 blocks (lz4_Block_format.md): what stands inside the frames.
-
-Place in the flow: lz4_frame.py cuts frames and calls this for each block. The packages lz4 or cramjam
-do it where they are installed.
-"""
+"""The LZ4 block format (lz4_Block_format.md). Uses the lz4 or cramjam package if one is installed."""
 
 from __future__ import annotations
 
@@ -12,7 +8,7 @@ from typing import Any, Callable, Optional, Tuple
 from .errors import CodecError
 from .matches import find_matches
 
-#: The last five bytes are literals, and no repeat begins within the last twelve.
+#: The last five bytes must be literals, and no match may start in the last twelve.
 _LAST_LITERALS = 5
 _NO_MATCH_WITHIN = 12
 
@@ -25,7 +21,7 @@ def _more(out: bytearray, length: int) -> None:
 
 
 def compress_block_pure(data: bytes) -> bytes:
-    """One block that depends on no other."""
+    """Compress one independent block."""
     out = bytearray()
     size = len(data)
 
@@ -59,7 +55,7 @@ def _length(data: bytes, at: int, length: int) -> Tuple[int, int]:
 
 
 def decompress_block_pure(data: bytes, most: int, before: bytes = b"") -> bytes:
-    """At most ``most`` bytes. ``before``: the 64 KiB in front of it that linked blocks may refer to."""
+    """Decompress to at most ``most`` bytes. ``before`` is the preceding 64 KiB, for linked blocks."""
     out = bytearray(before)
     end = len(before) + most
     size = len(data)
@@ -72,7 +68,7 @@ def decompress_block_pure(data: bytes, most: int, before: bytes = b"") -> bytes:
             if length == 15:
                 length, at = _length(data, at, 15)
             if length > size - at:
-                raise CodecError("lz4: a block is cut short")
+                raise CodecError("lz4: truncated block")
             if length:
                 out += data[at : at + length]
                 at += length
@@ -87,15 +83,15 @@ def decompress_block_pure(data: bytes, most: int, before: bytes = b"") -> bytes:
             if distance == 0 or begin < 0:
                 raise CodecError("lz4: a match refers to bytes before the start of the data")
             if length > end - len(out):
-                raise CodecError("lz4: the data is larger than allowed when decompressed")
+                raise CodecError("lz4: decompressed data exceeds the size limit")
             if distance >= length:
                 out += out[begin : begin + length]
             else:
                 out += (out[begin:] * (length // distance + 1))[:length]
     except IndexError:
-        raise CodecError("lz4: a block is cut short") from None
+        raise CodecError("lz4: truncated block") from None
     if len(out) > end:
-        raise CodecError("lz4: the data is larger than allowed when decompressed")
+        raise CodecError("lz4: decompressed data exceeds the size limit")
     return bytes(out[len(before) :]) if before else bytes(out)
 
 
@@ -115,7 +111,7 @@ def _cramjam() -> Tuple[Compress, Decompress]:
     native: Any = import_module("cramjam").lz4
 
     def decompress(data: bytes, most: int) -> bytes:
-        # Its decompress_block fills up with zeros to the length that it is told.
+        # cramjam's decompress_block pads its output with zeros to the given length.
         out = bytearray(most)
         return bytes(out[: native.decompress_block_into(data, out)])
 

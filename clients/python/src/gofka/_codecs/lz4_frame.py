@@ -1,9 +1,7 @@
-"""LZ4 frames (lz4_Frame_format.md 1.6), as Kafka stores them for codec 3 (KIP-57).
+"""Codec 3: LZ4 frames (lz4_Frame_format.md 1.6, KIP-57). lz4_block.py handles the blocks.
 
-Place in the flow: _codecs/__init__.py calls it; lz4_block.py does what is inside.
-
-Written as Java's producer does: independent blocks of 64 KiB, no checksum beside the header's, because
-the batch around it has one. Read is every frame the format allows, linked blocks included.
+Writes frames like the Java producer: independent 64 KiB blocks with only a header checksum, since the
+batch has its own. Also reads linked blocks and optional checksums.
 """
 
 from __future__ import annotations
@@ -38,7 +36,7 @@ _HEADER = _header()
 
 
 def compress(data: bytes, level: Optional[int] = None) -> bytes:
-    """One frame. Levels change nothing: the quick encoder is the only one."""
+    """Compress into one frame. ``level`` is ignored, because only the fast encoder is implemented."""
     parts = [_HEADER]
     for begin in range(0, len(data), _WINDOW):
         chunk = data[begin : begin + _WINDOW]
@@ -54,37 +52,37 @@ def compress(data: bytes, level: Optional[int] = None) -> bytes:
 
 
 def decompress(data: bytes, limit: int) -> bytes:
-    """Of one or several frames; at most ``limit`` bytes."""
+    """Decompress one or more frames to at most ``limit`` bytes."""
     out = bytearray()
     at = 0
     try:
         while at < len(data) or at == 0:
             at = _frame(data, at, out, limit)
     except (struct.error, IndexError):
-        raise CodecError("lz4: the frame is cut short") from None
+        raise CodecError("lz4: truncated frame") from None
     return bytes(out)
 
 
 def _frame(data: bytes, at: int, out: bytearray, limit: int) -> int:
     if _WORD.unpack_from(data, at)[0] != _MAGIC:
-        raise CodecError("lz4: the data doesn't start with the frame magic number")
+        raise CodecError("lz4: invalid magic number")
     flags, sizes = data[at + 4], data[at + 5]
     if flags & 0xC0 != _VERSION:
-        raise CodecError("lz4: the version of the frame is unknown")
+        raise CodecError("lz4: unknown frame version")
     if flags & _DICTIONARY:
-        raise CodecError("lz4: the frame needs a dictionary")
+        raise CodecError("lz4: frames with a dictionary are not supported")
     block_max = _BLOCK_SIZES.get(sizes >> 4)
     if block_max is None:
-        raise CodecError("lz4: the block size of the frame is unknown")
+        raise CodecError("lz4: unknown block size")
     end = at + 6 + (8 if flags & _CONTENT_SIZE else 0)
-    # Producers of message format 0 included the frame's mark (KAFKA-3160).
+    # Producers of message format 0 included the magic number in this checksum (KAFKA-3160).
     if data[end] not in [xxh32(data[begin:end]) >> 8 & 0xFF for begin in (at + 4, at)]:
-        raise CodecError("lz4: the header's checksum is wrong")
+        raise CodecError("lz4: header checksum mismatch")
     begin = len(out)
     at = _blocks(data, end + 1, out, limit, flags, block_max)
     if flags & _CONTENT_CHECKSUM:
         if _WORD.unpack_from(data, at)[0] != xxh32(bytes(out[begin:])):
-            raise CodecError("lz4: the content's checksum is wrong")
+            raise CodecError("lz4: content checksum mismatch")
         at += 4
     return at
 
@@ -101,17 +99,17 @@ def _blocks(
         is_raw = size & _AS_IT_IS
         size &= ~_AS_IT_IS
         if size > block_max or size > len(data) - at:
-            raise CodecError("lz4: a block is cut off or too large")
+            raise CodecError("lz4: block is truncated or too large")
         block = data[at : at + size]
         at += size
         if flags & _BLOCK_CHECKSUM:
             if _WORD.unpack_from(data, at)[0] != xxh32(block):
-                raise CodecError("lz4: a block's checksum is wrong")
+                raise CodecError("lz4: block checksum mismatch")
             at += 4
         room = min(block_max, limit - len(out))
         if is_raw:
             if size > room:
-                raise CodecError("lz4: the data is larger than allowed when decompressed")
+                raise CodecError("lz4: decompressed data exceeds the size limit")
             out += block
         else:
             before = b"" if flags & _INDEPENDENT else bytes(out[max(first, len(out) - _WINDOW) :])

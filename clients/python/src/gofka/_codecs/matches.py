@@ -1,10 +1,8 @@
-"""Finding repeats for the pure LZ encoders (snappy and LZ4), as both formats describe them.
+"""Match finder for the pure Python snappy and LZ4 encoders.
 
-Place in the flow: snappy.py and lz4_block.py turn what this finds into their own tokens.
-
-A loop over bytes would cost a microsecond each. So positions are tried in growing steps while nothing
-repeats (as both reference encoders do), four bytes are looked up in a dictionary at a time, and the
-length of a repeat is found by comparing whole slices.
+A loop over bytes would cost about a microsecond per byte. Instead, this skips ahead in growing steps
+while nothing matches (as both reference encoders do), looks up four bytes at a time in a dict, and
+measures a match by comparing slices.
 """
 
 from __future__ import annotations
@@ -15,7 +13,7 @@ _MIN = 4
 
 
 def common_prefix(data: bytes, a: int, b: int, most: int) -> int:
-    """How many bytes from ``a`` and from ``b`` are the same; at most ``most``."""
+    """Return the length of the common prefix at positions ``a`` and ``b``, up to ``most``."""
     length = 0
     step = 16
     while length < most:
@@ -38,10 +36,9 @@ def find_matches(
     distance_max: int,
     emit: Callable[[int, int, int, int], None],
 ) -> int:
-    """Calls ``emit(literal_from, at, distance, length)`` for each repeat in ``data[start:end]``.
+    """Call ``emit(literal_from, at, distance, length)`` for each match in ``data[start:end]``.
 
-    A repeat begins before ``end`` and reaches no further than ``match_end``. Returns where the
-    literals begin that are left over.
+    Matches start before ``end`` and stop by ``match_end``. Returns the start of the trailing literals.
     """
     seen: "dict[bytes, int]" = {}
     get = seen.get
@@ -61,7 +58,7 @@ def find_matches(
         at += length
         literal = at
         misses = 32
-        # One position inside the repeat, so that the next one like it is found as a whole.
+        # Index a position inside the match so that a later repetition is found in full.
         inside = at - 2
         seen[data[inside : inside + _MIN]] = inside
     return literal

@@ -1,8 +1,7 @@
-"""Snappy: the raw format (google/snappy, format_description.txt) and the framing of xerial's Java
-library, which is what Java's producers write and what every Kafka broker accepts.
+"""Codec 2: the raw Snappy format (google/snappy, format_description.txt) and xerial's framing.
 
-Place in the flow: _codecs/__init__.py calls it for codec 2. cramjam or python-snappy do the blocks
-where they are installed.
+Java producers write that framing, and every Kafka broker accepts it. Blocks use cramjam or python-snappy
+if one is installed.
 """
 
 from __future__ import annotations
@@ -17,7 +16,7 @@ from .matches import find_matches
 _MAGIC = b"\x82SNAPPY\x00"
 _HEADER = _MAGIC + struct.pack(">ii", 1, 1)
 _LENGTH = struct.Struct(">i")
-#: Of the writer's blocks, as xerial's: a copy need not reach further than 16 bits.
+#: Same block size as xerial, so copy offsets fit in 16 bits.
 _BLOCK = 32 * 1024
 _FRAGMENT = 65536
 
@@ -34,7 +33,7 @@ def _varint(value: int) -> bytes:
 
 
 def compress_raw_pure(data: bytes) -> bytes:
-    """One raw block."""
+    """Compress one raw block."""
     out = bytearray(_varint(len(data)))
 
     def literal(begin: int, end: int) -> None:
@@ -51,7 +50,7 @@ def compress_raw_pure(data: bytes) -> bytes:
         if at > begin:
             literal(begin, at)
         while length > 64:
-            # Four bytes at least are left for the last one.
+            # Leave at least four bytes for the last copy.
             size = 64 if length >= 68 else 60
             out.extend(((size - 1) << 2 | 2, distance & 0xFF, distance >> 8))
             length -= size
@@ -69,7 +68,7 @@ def compress_raw_pure(data: bytes) -> bytes:
 
 
 def _raw_length(data: bytes) -> Tuple[int, int]:
-    """What the block says it comes to, and where its tokens begin."""
+    """Return the block's declared uncompressed length and the position of its first token."""
     value = shift = 0
     for at, byte in enumerate(data[:5]):
         value |= (byte & 0x7F) << shift
@@ -78,11 +77,11 @@ def _raw_length(data: bytes) -> Tuple[int, int]:
                 break
             return value, at + 1
         shift += 7
-    raise CodecError("snappy: no length at the start of a block")
+    raise CodecError("snappy: invalid block length")
 
 
 def decompress_raw_pure(data: bytes) -> bytes:
-    """One raw block; its length has been checked against the bound."""
+    """Decompress one raw block. The caller has checked its length against the limit."""
     total, at = _raw_length(data)
     out = bytearray()
     size = len(data)
@@ -98,7 +97,7 @@ def decompress_raw_pure(data: bytes) -> bytes:
                     length = int.from_bytes(data[at : at + width], "little") + 1
                     at += width
                 if length > size - at:
-                    raise CodecError("snappy: a literal is cut short")
+                    raise CodecError("snappy: truncated literal")
                 out += data[at : at + length]
                 at += length
                 continue
@@ -124,9 +123,9 @@ def decompress_raw_pure(data: bytes) -> bytes:
             if len(out) > total:
                 break
     except IndexError:
-        raise CodecError("snappy: a copy is cut short") from None
+        raise CodecError("snappy: truncated copy") from None
     if len(out) != total:
-        raise CodecError(f"snappy: the content does not have the {total} bytes that it announces")
+        raise CodecError(f"snappy: block does not decompress to its declared {total} bytes")
     return bytes(out)
 
 
@@ -158,7 +157,7 @@ _native_compress, _native_decompress = _native()
 def _block(data: bytes, room: int) -> bytes:
     total, _ = _raw_length(data)
     if total > room:
-        raise CodecError("snappy: the data is larger than allowed when decompressed")
+        raise CodecError("snappy: decompressed data exceeds the size limit")
     if _native_decompress is None:
         return decompress_raw_pure(data)
     try:
@@ -168,7 +167,7 @@ def _block(data: bytes, room: int) -> bytes:
 
 
 def compress(data: bytes, level: Optional[int] = None) -> bytes:
-    """In xerial's framing. There are no levels."""
+    """Compress with xerial's framing. ``level`` is ignored."""
     pack = _native_compress or compress_raw_pure
     parts = [_HEADER]
     for begin in range(0, len(data), _BLOCK):
@@ -179,21 +178,21 @@ def compress(data: bytes, level: Optional[int] = None) -> bytes:
 
 
 def decompress(data: bytes, limit: int) -> bytes:
-    """Of xerial's framing or of one raw block; at most ``limit`` bytes."""
+    """Decompress xerial's framing or one raw block to at most ``limit`` bytes."""
     if not data.startswith(_MAGIC):
         return _block(data, limit)
     if len(data) < len(_HEADER):
-        raise CodecError("snappy: the header is cut short")
+        raise CodecError("snappy: truncated header")
     at = len(_HEADER)
     parts = []
     room = limit
     while at < len(data):
         if at + 4 > len(data):
-            raise CodecError("snappy: a block's length is cut off")
+            raise CodecError("snappy: truncated block length")
         size = _LENGTH.unpack_from(data, at)[0]
         at += 4
         if size < 0 or size > len(data) - at:
-            raise CodecError("snappy: a block is cut off")
+            raise CodecError("snappy: truncated block")
         part = _block(data[at : at + size], room)
         room -= len(part)
         parts.append(part)

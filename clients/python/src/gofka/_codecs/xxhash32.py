@@ -1,8 +1,4 @@
-"""xxHash, 32 bits: the checksum inside LZ4 frames (xxHash specification 0.1.1, section XXH32).
-
-Place in the flow: lz4_frame.py asks for it for every frame's header, and for blocks and contents of
-writers that add checksums there.
-"""
+"""32-bit xxHash, the checksum in LZ4 frames (xxHash specification 0.1.1, section XXH32)."""
 
 from __future__ import annotations
 
@@ -21,7 +17,7 @@ _WORD = struct.Struct("<I")
 
 
 def xxh32_pure(data: bytes, seed: int = 0) -> int:
-    """The hash of ``data`` as an unsigned number; about 4 MB/s."""
+    """Return the unsigned hash of ``data``. Runs at about 4 MB/s."""
     size = len(data)
     whole = size & ~15
     if size >= 16:
@@ -38,7 +34,7 @@ def xxh32_pure(data: bytes, seed: int = 0) -> int:
             c = (c << 13 | c >> 19) * _P1 & _M
             d = (d + z * _P2) & _M
             d = (d << 13 | d >> 19) * _P1 & _M
-        # The rotations above leave bits beyond 32 in place until the product is masked.
+        # The rotations leave bits above 32 set until the result is masked.
         h = (a << 1 | a >> 31) + (b << 7 | b >> 25) + (c << 12 | c >> 20) + (d << 18 | d >> 14)
     else:
         h = seed + _P5

@@ -1,8 +1,7 @@
-"""Zstandard (RFC 8878), for codec 4 (KIP-110): by the standard library from Python 3.14 on, else by one
-of the packages zstandard or cramjam. There is no pure one: its entropy coding would take seconds per
-megabyte.
+"""Codec 4: Zstandard (RFC 8878, KIP-110).
 
-Place in the flow: _codecs/__init__.py calls it; what is missing is said when it is first asked for.
+Uses the standard library on Python 3.14 and later, and otherwise the zstandard or cramjam package. There
+is no pure Python fallback, because entropy coding would take seconds per megabyte.
 """
 
 from __future__ import annotations
@@ -15,7 +14,7 @@ from .errors import CodecError, MissingCodecError
 Compress = Callable[[bytes, Optional[int]], bytes]
 Decompress = Callable[[bytes, int], bytes]
 _LEVEL = 3
-_TOO_MUCH = "zstd: the data is larger than allowed when decompressed"
+_TOO_MUCH = "zstd: decompressed data exceeds the size limit"
 
 
 def _standard() -> Tuple[Compress, Decompress]:
@@ -31,7 +30,7 @@ def _standard() -> Tuple[Compress, Decompress]:
             if len(part) > room:
                 raise CodecError(_TOO_MUCH)
             if not unpacker.eof:
-                raise CodecError("zstd: the end of the data is missing")
+                raise CodecError("zstd: truncated data")
             parts.append(part)
             room -= len(part)
             rest = unpacker.unused_data
@@ -52,8 +51,8 @@ def _zstandard() -> Tuple[Compress, Decompress]:
         rest = data
         while rest or not parts:
             unpacker = native.ZstdDecompressor().decompressobj()
-            # It takes no bound for its output, so it is fed little at a time: each byte of input
-            # comes to at most one block of 128 KiB.
+            # zstandard has no output limit, so feed it small pieces. Each input byte yields at most one
+            # 128 KiB block.
             size = 0
             part = bytearray()
             for size in range(0, len(rest), _STEP):
@@ -63,7 +62,7 @@ def _zstandard() -> Tuple[Compress, Decompress]:
                 if unpacker.eof:
                     break
             if not unpacker.eof:
-                raise CodecError("zstd: the end of the data is missing")
+                raise CodecError("zstd: truncated data")
             parts.append(bytes(part))
             room -= len(part)
             rest = unpacker.unused_data + rest[size + _STEP :]
@@ -86,9 +85,9 @@ def _cramjam() -> Tuple[Compress, Decompress]:
             try:
                 size = native.decompress_into(data, buffer)
             except Exception as error:
-                # It says the same of damage and of a buffer that is full.
+                # cramjam raises the same error for corrupt data and for a full buffer.
                 if room >= limit:
-                    raise CodecError(f"zstd: the data is damaged, or larger than allowed when decompressed ({error})") from None
+                    raise CodecError(f"zstd: data is corrupt or exceeds the size limit ({error})") from None
             else:
                 if size <= room:
                     return bytes(buffer[:size])
@@ -123,17 +122,17 @@ def _codec() -> Tuple[Compress, Decompress]:
 
 
 def require() -> None:
-    """:raises MissingCodecError: this interpreter cannot do zstd."""
+    """Raise MissingCodecError if zstd isn't available."""
     _codec()
 
 
 def compress(data: bytes, level: Optional[int] = None) -> bytes:
-    """One frame. ``level``: 1 to 22, 3 when None."""
+    """Compress into one frame at ``level`` 1 to 22. Default: 3."""
     return _codec()[0](data, level)
 
 
 def decompress(data: bytes, limit: int) -> bytes:
-    """At most ``limit`` bytes."""
+    """Decompress to at most ``limit`` bytes."""
     _, unpack = _codec()
     try:
         return unpack(data, limit)

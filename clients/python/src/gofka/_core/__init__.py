@@ -1,1 +1,1 @@
-"""The sans-I/O core: everything the client decides, without a socket, a thread or a clock."""
+"""The sans-I/O core: all client logic, with no sockets, threads or clocks."""

@@ -1,11 +1,11 @@
-"""Where records wait: encoded at once, into the open batch of their partition.
+"""Buffers records until they're sent. Each record is encoded straight into its partition's open batch.
 
-Place in the flow: `send` calls :meth:`Accumulator.try_append` from any thread, holding `lock`; the sender
-takes batches out on the engine's thread. What they share is here, and is touched under `lock` only.
+`send` calls :meth:`Accumulator.try_append` from any thread, and the sender removes batches on the
+engine's thread. Both must hold `lock` to touch the state here.
 
-A batch is ready when it has `batch_size` bytes or has lingered long enough. It stays open until the
-sender takes it: while requests are under way it goes on growing, up to what a request may hold. So the
-busier the brokers, the larger the batches; `batch_size` is no ceiling.
+A batch is ready when it reaches `batch_size` bytes or has lingered long enough. It stays open until the
+sender takes it, so while requests are in flight it can grow up to the request size limit. Busier brokers
+therefore get larger batches: `batch_size` is a trigger, not a limit.
 """
 
 from __future__ import annotations
@@ -24,12 +24,12 @@ from .tasks import call_out
 _small = varint.SMALL
 _encode = varint.encode
 
-#: Called with the error or None, and where the record is.
+#: Delivery callback: `(error, None)` on failure, `(None, metadata)` on success.
 Delivery = Callable[[Optional[GofkaError], Optional[RecordMetadata]], None]
 
 
 class PendingBatch:
-    """A batch on its way, and what is to be told when it has arrived."""
+    """A batch that is queued or in flight, with its callbacks and eventual result."""
 
     __slots__ = (
         "part",
@@ -62,7 +62,7 @@ class PendingBatch:
         self.max_timestamp = timestamp
         self.created = now
         self.deadline = deadline
-        #: -1 until it is taken for the first time.
+        #: -1 until the sender first takes the batch.
         self.sequence = -1
         self.producer = NO_PRODUCER
         self.sealed: Optional[bytearray] = None
@@ -71,17 +71,17 @@ class PendingBatch:
         self.error: Optional[GofkaError] = None
         self.last_error: Optional[GofkaError] = None
         self.base_offset = -1
-        #: What the broker set, or -1.
+        #: Log append time from the broker, or -1.
         self.append_time = -1
         self.callbacks: Optional[List[Tuple[int, Delivery]]] = None
-        #: Of each record; None while all are the same.
+        #: Timestamp of each record, or None while they're all the same.
         self.timestamps: Optional[List[int]] = None
         self.reserved = 0
-        #: What it was split into, each with the number of its first record.
+        #: Batches that this one was split into, each with the index of its first record.
         self.pieces: Optional[List[Tuple[int, PendingBatch]]] = None
 
     def leaf(self, index: int) -> Tuple[PendingBatch, int]:
-        """The batch that holds the record now, and its number there."""
+        """Return the batch that holds the record after any splits, and the record's index in it."""
         batch = self
         while batch.pieces is not None:
             first, chosen = batch.pieces[0]
@@ -91,13 +91,13 @@ class PendingBatch:
             batch, index = chosen, index - first
         return batch, index
 
-    def tell(self, index: int, callback: Delivery) -> None:
-        """Call back with the result of a record, once the batch is done. What the callback raises is logged."""
+    def run_callback(self, index: int, callback: Delivery) -> None:
+        """Call `callback` with a record's result. The batch must be done. Exceptions are logged."""
         metadata = self.metadata(index) if self.error is None else None
         call_out("a delivery callback", callback, self.error, metadata)
 
     def text_of(self, index: int) -> str:
-        """The ``repr`` of a record's future."""
+        """Return the ``repr`` of a record's future."""
         batch, index = self.leaf(index)
         place = f"{batch.part.topic}-{batch.part.number}"
         if not batch.done:
@@ -118,7 +118,7 @@ class PendingBatch:
 
 
 class Part:
-    """One partition that is written to."""
+    """The producer's state for one partition."""
 
     __slots__ = (
         "topic",
@@ -145,29 +145,29 @@ class Part:
         self.in_flight: List[PendingBatch] = []
         self.producer = NO_PRODUCER
         self.next_sequence = 0
-        #: A sequence was given up: go on with a new epoch once nothing is in flight.
+        #: Set when a batch with a sequence failed. A new epoch starts once nothing is in flight.
         self.must_reset = False
         self.not_before = 0.0
         self.failures = 0
         self.payload_max = payload_max
         self.in_transaction = False
-        #: Somebody waits for a record of it: no lingering.
+        #: Set when a caller is waiting for one of its records, which skips the linger time.
         self.urgent = False
 
 
 class Accumulator:
     def __init__(self, config: ProducerConfig, wake: Callable[[], None]) -> None:
         self.lock = threading.RLock()
-        #: Notified when batches are done or memory is free, if `waiters`.
+        #: Notified when a batch is done and its memory is freed, if there are `waiters`.
         self.changed = threading.Condition(self.lock)
         self.waiters = 0
         self.parts: Dict[Tuple[str, int], Part] = {}
-        #: Those with anything queued.
+        #: Partitions with queued batches.
         self.active: Dict[Part, None] = {}
         self.incomplete: Dict[PendingBatch, None] = {}
         self.used = 0
         self.flushing = 0
-        #: Somebody waits for memory.
+        #: Set while a `send` is waiting for buffer space.
         self.is_full = False
         self.wake_posted = False
         self.now: Callable[[], float] = lambda: 0.0
@@ -179,7 +179,7 @@ class Accumulator:
         self._payload_max = config.request_bytes_max - REQUEST_OVERHEAD - HEADER_BYTES
 
     def is_held_here(self) -> bool:
-        """By this very thread, which so runs a signal handler on top of a `send` that has not ended."""
+        """Return True if this thread holds the lock, which means a signal handler has interrupted `send`."""
         lock: Any = self.lock
         return bool(lock._is_owned())
 
@@ -199,9 +199,7 @@ class Accumulator:
         value: Optional[bytes],
         headers: Optional[Sequence[Header]],
     ) -> Optional[PendingBatch]:
-        """Append; answers the batch whose last record it is, or None when there is no memory.
-
-        Call with `lock` held."""
+        """Append a record and return its batch, or None if the buffer is full. Call with `lock` held."""
         batch = part.open
         if batch is None:
             batch = self._open(part, timestamp)
@@ -232,7 +230,7 @@ class Accumulator:
         size, buf = len(record), batch.buf
         before = len(buf)
         if batch.count != index:
-            # A signal handler, or a finalizer, has sent one in between. It had the lock, as we have.
+            # A signal handler or finalizer appended a record in the meantime (the lock is reentrant).
             return self.try_append(part, timestamp, key, value, headers)
         if self.used + size > self._memory:
             if index == 0:
@@ -260,12 +258,12 @@ class Accumulator:
         return batch
 
     def close_open(self, part: Part) -> None:
-        """No more records to the open batch. With `lock` held."""
+        """Stop adding records to the open batch. Call with `lock` held."""
         if part.open is not None:
             self._close(part)
 
     def finish(self, batch: PendingBatch) -> None:
-        """It is done: give back its memory and tell who waits. With `lock` held."""
+        """Mark a batch as done, free its memory and wake waiters. Call with `lock` held."""
         batch.done = True
         self.used -= batch.reserved
         batch.reserved = 0
@@ -277,7 +275,7 @@ class Accumulator:
             self.changed.notify_all()
 
     def split(self, batch: PendingBatch) -> List[PendingBatch]:
-        """Two batches of half the records each, with the same deadline. With `lock` held."""
+        """Split a batch into two halves with the same deadline. Call with `lock` held."""
         from .record_batch import batches, seal
 
         sealed = seal(batch.buf, batch.count, batch.base_timestamp, batch.max_timestamp)
@@ -328,7 +326,7 @@ class Accumulator:
         self._partitioner.on_new_batch(part.topic)
 
     def discard(self, part: Part, batch: PendingBatch) -> None:
-        """The open batch, which has no records."""
+        """Remove the open batch, which must be empty."""
         part.open = None
         batch.done = True
         part.queue.pop()
@@ -340,7 +338,7 @@ class Accumulator:
 def record_bytes_max(
     key: Optional[bytes], value: Optional[bytes], headers: Optional[Sequence[Any]]
 ) -> int:
-    """At most that many bytes is a record on the wire."""
+    """Return an upper bound on a record's encoded size."""
     from .record_batch import headers_bytes
 
     size = RECORD_OVERHEAD_MAX

@@ -1,7 +1,4 @@
-"""Which versions of each API a broker serves: the first question on a connection.
-
-Place in the flow: connection.py runs :func:`learn_versions` as soon as a connection is open.
-"""
+"""Discovers which API versions a broker supports. connection.py runs this first on every connection."""
 
 from __future__ import annotations
 
@@ -14,7 +11,7 @@ _UNSUPPORTED_VERSION = 35
 
 
 async def learn_versions(connection: Connection) -> None:
-    """Ask, with an older version when the broker does not know ours, and note what it says."""
+    """Send ApiVersions, falling back to an older version if needed, and store the result on the connection."""
     from .. import __version__
     from .._protocol.api_versions import ApiVersionsRequest
 

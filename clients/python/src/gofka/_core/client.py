@@ -1,6 +1,6 @@
-"""What producer, consumer and admin cores share: connections to all brokers, and the metadata.
+"""Broker connections and metadata, shared by the producer, consumer and admin cores.
 
-Lives on the engine's thread. All `async` methods raise a :class:`gofka.errors.GofkaError` only.
+Runs on the engine's thread. The `async` methods raise only :class:`gofka.errors.GofkaError`.
 """
 
 from __future__ import annotations
@@ -29,15 +29,15 @@ if TYPE_CHECKING:
 R = TypeVar("R", bound=Message)
 log = get_logger("gofka")
 
-#: Kinds of coordinators.
+#: Coordinator types.
 GROUP = 0
 TRANSACTION = 1
-#: The lane of everything that is answered at once.
+#: Connection lane for requests that the broker answers immediately.
 MAIN = "main"
 
 
 class Backoff:
-    """Pauses that grow from one to the next, 20 % to either side of the rule (KIP-580)."""
+    """Exponential backoff with 20% jitter (KIP-580)."""
 
     __slots__ = ("_engine", "_least", "_most", "_attempts")
 
@@ -57,7 +57,7 @@ class Backoff:
 
 
 class _Node:
-    """What is remembered of a broker beside its connections."""
+    """Reconnect state for one broker."""
 
     __slots__ = ("backoff", "not_before", "error")
 
@@ -74,32 +74,32 @@ class Client:
         self.options = options
         self.closed = False
         self.metrics: Dict[str, float] = {"requests": 0, "bytes_sent": 0, "bytes_received": 0}
-        #: What `metrics_hook` is given; a core that knows more puts its own here.
-        self.told_metrics: Callable[[], Dict[str, float]] = self.metrics.copy
+        #: Supplies the metrics for `metrics_hook`. The consumer replaces it to add its own.
+        self.read_metrics: Callable[[], Dict[str, float]] = self.metrics.copy
         self.cluster = Cluster(self)
         self._connections: Dict[Tuple[int, str], Connection] = {}
         self._nodes: Dict[int, _Node] = {}
         self._coordinators: Dict[Tuple[int, str], int] = {}
         self._brokers_seen: Set[Address] = set()
-        self._refusals_told: Set[Address] = set()
+        self._refusals_logged: Set[Address] = set()
         self._bootstrap: Dict[int, Address] = {
             -1 - i: address for i, address in enumerate(options.bootstrap)
         }
         self._bootstrap_first = self.engine.random.randrange(len(self._bootstrap))
         self.engine.call_later(min(options.idle_s, 30.0), self._close_idle)
         if options.metrics_hook is not None:
-            self.engine.call_later(options.metrics_interval_s, self._tell_metrics)
+            self.engine.call_later(options.metrics_interval_s, self._report_metrics)
 
     def count(self, name: str, by: float = 1) -> None:
         self.metrics[name] = self.metrics.get(name, 0) + by
 
     def backoff(self, attempts: int = 0) -> Backoff:
-        """For retries of one thing; waits longer each time."""
+        """Return a new backoff for retrying one operation."""
         options = self.options
         least, most = options.retry_backoff_s, options.retry_backoff_max_s
         return Backoff(self.engine, least, most, attempts)
 
-    # Asking.
+    # Requests.
 
     async def ask(
         self,
@@ -111,7 +111,7 @@ class Client:
         min_version: Optional[int] = None,
         max_version: Optional[int] = None,
     ) -> R:
-        """Ask this broker, and connect before if need be. `timeout_s` is for both together."""
+        """Send a request to a broker, connecting first if needed. `timeout_s` covers both steps."""
         limit = self.options.request_timeout_s if timeout_s is None else timeout_s
         deadline = self.engine.now + limit
         connection = await self.connection(node_id, lane, deadline)
@@ -129,7 +129,7 @@ class Client:
         min_version: Optional[int] = None,
         max_version: Optional[int] = None,
     ) -> R:
-        """Ask any broker that can be reached: each known one, then the bootstrap servers."""
+        """Send a request to the first reachable broker. Tries known brokers, then the bootstrap servers."""
         limit = self.options.request_timeout_s if timeout_s is None else timeout_s
         deadline = self.engine.now + limit
         last: Optional[GofkaError] = None
@@ -153,11 +153,11 @@ class Client:
                 last = error
         if isinstance(last, BrokerConnectionError) and last.retriable:
             servers = ", ".join(map(str, self._bootstrap.values()))
-            raise NoBrokersError(f"no broker of {servers} can be reached: {last.message}") from last
-        raise last if last is not None else ClientTimeoutError("no broker could be asked in time")
+            raise NoBrokersError(f"no broker is reachable at {servers}: {last.message}") from last
+        raise last if last is not None else ClientTimeoutError("timed out before any broker could be contacted")
 
     async def ask_controller(self, request: Request[R], **how: Any) -> R:
-        """Ask whom the metadata calls the controller; with KRaft any broker forwards to it."""
+        """Send a request to the controller named in the metadata. With KRaft, any broker forwards it."""
         if not self.cluster.brokers:
             await self.cluster.refresh()
         node_id = self.cluster.controller_id
@@ -173,7 +173,7 @@ class Client:
         min_version: Optional[int] = None,
         max_version: Optional[int] = None,
     ) -> int:
-        """Which version `ask` would use."""
+        """Return the API version that `ask` would use."""
         deadline = self.engine.now + self.options.request_timeout_s
         connection = await self.connection(node_id, lane, deadline)
         return connection.version_of(request, min_version, max_version)
@@ -181,7 +181,7 @@ class Client:
     # Coordinators.
 
     async def coordinator(self, key: str, kind: int = GROUP) -> int:
-        """The node that coordinates a group or a transactional id. Raises when there is none."""
+        """Return the coordinator's node id for a group or transactional id. Raise if none is available."""
         from ..errors import check
 
         known = self._coordinators.get((kind, key))
@@ -222,7 +222,7 @@ class Client:
     # Connections.
 
     async def connection(self, node_id: int, lane: str, deadline: float) -> Connection:
-        """A connection that is ready, made if need be."""
+        """Return a ready connection, opening one if needed."""
         while True:
             if self.closed:
                 raise ClientClosedError("the client was closed")
@@ -245,20 +245,20 @@ class Client:
             await self.engine.within(left, waiting, f"connecting to node {node_id}")
 
     def ready_connection(self, node_id: int, lane: str) -> Optional[Connection]:
-        """A connection that is ready now, or None."""
+        """Return the connection if it's ready now, and None otherwise."""
         found = self._connections.get((node_id, lane))
         if found is None or not found.is_ready or found.closed or found.retired:
             return None
         return found
 
     def retire_node(self, node_id: int) -> None:
-        """Its address has changed, or it is gone: connections end after their last answer."""
+        """Close a moved or removed broker's connections after their last response."""
         self._nodes.pop(node_id, None)
         for key in [each for each in self._connections if each[0] == node_id]:
             self._connections.pop(key).retire()
 
     def close(self) -> None:
-        """Close all connections; whoever waits gets ClientClosedError."""
+        """Close all connections. Pending requests fail with ClientClosedError."""
         if self.closed:
             return
         self.closed = True
@@ -267,14 +267,14 @@ class Client:
             connection.close()
         self._connections.clear()
         if self.options.metrics_hook is not None:
-            self._tell_metrics()
+            self._report_metrics()
 
     def _open(self, node_id: int, lane: str) -> Connection:
         address = self._bootstrap.get(node_id)
         if address is None:
             broker = self.cluster.brokers.get(node_id)
             if broker is None:
-                raise BrokerConnectionError(f"there is no node {node_id} in the cluster any more")
+                raise BrokerConnectionError(f"node {node_id} is no longer in the cluster")
             address = broker.address
         which = f"node {node_id} at " if node_id >= 0 else ""
         name = f"{which}{address}"
@@ -291,10 +291,10 @@ class Client:
                 self._brokers_seen.add(address)
             node.not_before = self.engine.now + node.backoff.next()
             if not self.closed:
-                if not known and not connection.is_ready and address not in self._refusals_told:
-                    self._refusals_told.add(address)
+                if not known and not connection.is_ready and address not in self._refusals_logged:
+                    self._refusals_logged.add(address)
                     log.warning("a bootstrap server cannot be reached: %s", error)
-                log.info("connection to %s ended: %s", name, error)
+                log.info("connection to %s closed: %s", name, error)
                 if node_id >= 0:
                     self.cluster.stale()
 
@@ -319,7 +319,7 @@ class Client:
         return BrokerConnectionError(f"node {node_id} cannot be reached: {node.error}")
 
     def _candidates(self) -> List[int]:
-        """Whom to ask: who is connected and idle first, who has just failed last."""
+        """Return node ids in the order to try: least busy connections first, recent failures last."""
         now = self.engine.now
 
         def rank(node_id: int) -> Tuple[int, float]:
@@ -343,17 +343,17 @@ class Client:
         limit = now - self.options.idle_s
         for key, connection in list(self._connections.items()):
             old = connection.is_ready and connection.last_used < limit
-            # A bootstrap connection is of no use once its broker is known.
+            # Bootstrap connections aren't needed once the brokers are known.
             spare = key[0] < 0 and self.cluster.brokers and connection.last_used < now - 20
             if connection.in_flight == 0 and (old or (connection.is_ready and spare)):
                 del self._connections[key]
                 connection.retire()
         self.engine.call_later(min(self.options.idle_s, 30.0), self._close_idle)
 
-    def _tell_metrics(self) -> None:
+    def _report_metrics(self) -> None:
         hook = self.options.metrics_hook
         if hook is None:
             return
-        call_out("metrics_hook", hook, self.told_metrics())
+        call_out("metrics_hook", hook, self.read_metrics())
         if not self.closed:
-            self.engine.call_later(self.options.metrics_interval_s, self._tell_metrics)
+            self.engine.call_later(self.options.metrics_interval_s, self._report_metrics)

@@ -1,7 +1,7 @@
-"""What is known of the cluster: brokers, topics, who leads which partition; and how it is kept fresh.
+"""Caches and refreshes cluster metadata: brokers, topics and partition leaders.
 
-Place in the flow: the cores look leaders up here; whoever is told NOT_LEADER_OR_FOLLOWER calls
-:meth:`Cluster.stale`, or :meth:`Cluster.learn_leader` when the answer named the new one (KIP-951).
+On NOT_LEADER_OR_FOLLOWER, call :meth:`Cluster.stale`, or :meth:`Cluster.learn_leader` if the response
+names the new leader (KIP-951).
 """
 
 from __future__ import annotations
@@ -32,7 +32,7 @@ class Broker:
 
 
 class PartitionInfo:
-    """`leader` is None when there is none. Lists are of node ids."""
+    """A partition's leader and replicas, as node ids. `leader` is None if there is no leader."""
 
     __slots__ = ("leader", "leader_epoch", "replicas", "isr", "offline", "error_code")
 
@@ -54,7 +54,7 @@ class PartitionInfo:
 
 
 class TopicInfo:
-    """`topic_id` is 16 zero bytes when the broker does not tell it."""
+    """A topic's metadata. `topic_id` is 16 zero bytes if the broker doesn't report it."""
 
     __slots__ = ("name", "topic_id", "error_code", "is_internal", "partitions", "all", "available")
 
@@ -71,7 +71,7 @@ class TopicInfo:
         self.error_code = error_code
         self.is_internal = is_internal
         self.partitions = partitions
-        #: Partition numbers, sorted: all, and those that have a leader.
+        #: Sorted partition numbers. `available` has only those with a leader.
         self.all: List[int] = sorted(partitions)
         self.available = [each for each in self.all if partitions[each].leader is not None]
 
@@ -86,9 +86,9 @@ class Cluster:
         self.controller_id: Optional[int] = None
         self.cluster_id: Optional[str] = None
         self.updated = Signal(self._engine)
-        #: Whether asking for a topic may create it, where the broker allows.
+        #: Whether a metadata request may create the topic, if the broker allows it.
         self.auto_create = False
-        #: Topics are forgotten when nobody has named them by :meth:`use` for so long; None: never.
+        #: Topics are dropped after this many seconds without :meth:`use`. None keeps them forever.
         self.idle_s: Optional[float] = None
         self._used: Dict[str, float] = {}
         self._watched: Set[str] = set()
@@ -118,13 +118,13 @@ class Cluster:
         self._watched -= set(topics)
 
     def use(self, topic: str) -> None:
-        """Where topics come of age, this one is young."""
+        """Watch a topic and reset its idle timer."""
         self._used[topic] = self._engine.now
         if topic not in self._watched:
             self.watch((topic,))
 
     def _forget_idle(self) -> None:
-        """Whoever asks for a topic may make it, also one that was deleted."""
+        """Drop idle topics. Requesting their metadata could recreate a deleted topic."""
         if self.idle_s is None:
             return
         since = self._engine.now - self.idle_s
@@ -142,13 +142,13 @@ class Cluster:
             self.stale()
 
     def stale(self) -> None:
-        """Something is out of date: refresh soon, at the pace of the back-off."""
+        """Schedule a refresh, subject to backoff."""
         self._is_stale = True
         self._keep()
         self._wake.set()
 
     async def refresh(self, topics: Optional[Iterable[str]] = None) -> None:
-        """Ask now; or join who is asking, if that is about the same topics."""
+        """Refresh now, or wait for a running refresh that covers the same topics."""
         wanted = None if topics is None else set(topics)
         while self._refreshing is not None and not self._refreshing.done:
             asked = self._asked
@@ -168,7 +168,7 @@ class Cluster:
         await self._refreshing
 
     async def topic(self, name: str, timeout_s: float) -> TopicInfo:
-        """Wait until the topic is known and has partitions; raises what stood in the way."""
+        """Wait until the topic has partitions. On timeout, raise the last error."""
         from ..errors import for_code
 
         deadline = self._engine.now + timeout_s
@@ -189,7 +189,7 @@ class Cluster:
             if left <= 0:
                 if last is not None:
                     raise last
-                raise ClientTimeoutError(f"no metadata of topic {name!r} in {timeout_s:.3g} s")
+                raise ClientTimeoutError(f"timed out after {timeout_s:.3g} s waiting for metadata of topic {name!r}")
             try:
                 task = self._engine.spawn(self.refresh([name]), "topic")
                 await self._engine.within(left, task, f"metadata of topic {name!r}")
@@ -212,7 +212,7 @@ class Cluster:
         leader_epoch: int,
         endpoints: Iterable[Tuple[int, str, int, Optional[str]]] = (),
     ) -> bool:
-        """A broker told who leads now; endpoints are (node id, host, port, rack). False: no news."""
+        """Apply a leader hint and return True if it was usable. Endpoints are (node id, host, port, rack)."""
         info = self.topics.get(topic)
         known = None if info is None else info.partitions.get(partition)
         if info is None or known is None or leader_id < 0 or leader_epoch <= known.leader_epoch:
@@ -267,12 +267,12 @@ class Cluster:
                 self._client.retire_node(node_id)
         self.cluster_id = answer.cluster_id
         self.controller_id = answer.controller_id if answer.controller_id >= 0 else None
-        told: Set[str] = set()
+        listed: Set[str] = set()
         lacking = False
         for topic in answer.topics:
             if topic.name is None:
                 continue
-            told.add(topic.name)
+            listed.add(topic.name)
             old = self.topics.get(topic.name)
             same = old is not None and old.topic_id == topic.topic_id
             partitions: Dict[int, PartitionInfo] = {}
@@ -281,7 +281,7 @@ class Cluster:
                 epoch = each.leader_epoch
                 before = old.partitions.get(each.partition_index) if same and old else None
                 if before is not None and before.leader_epoch > epoch >= 0:
-                    leader, epoch = before.leader, before.leader_epoch  # Old news (KIP-320).
+                    leader, epoch = before.leader, before.leader_epoch  # Stale response (KIP-320).
                 if leader is None or each.error_code:
                     lacking = True
                 partitions[each.partition_index] = PartitionInfo(
@@ -293,7 +293,7 @@ class Cluster:
                     each.error_code,
                 )
             if topic.error_code and old is not None and old.partitions and not partitions:
-                if topic.error_code == 5:  # LEADER_NOT_AVAILABLE: what was known is the better guess.
+                if topic.error_code == 5:  # LEADER_NOT_AVAILABLE: keep the cached partitions.
                     lacking = True
                     continue
             info = TopicInfo(
@@ -303,7 +303,7 @@ class Cluster:
             if not topic.error_code and any(topic.topic_id):
                 self.names[topic.topic_id] = topic.name
         for name in [each for each in self.topics if asked is None or each in asked]:
-            if name not in told:
+            if name not in listed:
                 gone = self.topics.pop(name)
                 self.names.pop(gone.topic_id, None)
         self._client.count("metadata_refreshes")
@@ -313,7 +313,7 @@ class Cluster:
 
     def _keep(self) -> None:
         if self._keeper is None and not self._client.closed:
-            self._keeper = self._engine.daemon(self._keep_fresh(), "metadata keeper")
+            self._keeper = self._engine.daemon(self._keep_fresh(), "metadata refresh")
 
     async def _keep_fresh(self) -> None:
         backoff = self._client.backoff()
@@ -321,8 +321,8 @@ class Cluster:
             if not self._is_stale:
                 await self._wake.wait(self._client.options.metadata_max_age_s)
                 if not self._is_stale:
-                    self._is_stale = True  # It is of age.
-            # Others may have refreshed, or more may have gone stale, within the pause.
+                    self._is_stale = True  # metadata_max_age_ms has passed.
+            # Another task may refresh the metadata, or mark it stale again, during this pause.
             await self._engine.sleep(backoff.next())
             if not self._is_stale:
                 backoff.reset()

@@ -1,7 +1,4 @@
-"""Kafka's error codes that the consumer's and the admin's core act upon, by their names.
-
-Place in the flow: ``gofka.errors`` has a class for every code, for people; this is for comparisons.
-"""
+"""Kafka error codes that the consumer and admin cores compare against. ``gofka.errors`` has the exceptions."""
 
 from __future__ import annotations
 
@@ -42,19 +39,19 @@ FENCED_MEMBER_EPOCH = 110
 UNRELEASED_INSTANCE_ID = 111
 STALE_MEMBER_EPOCH = 113
 
-#: The coordinator is another one by now, or will be.
+#: The coordinator has moved or is about to.
 COORDINATOR_MOVED = frozenset((COORDINATOR_NOT_AVAILABLE, NOT_COORDINATOR))
-#: Asking again later may help.
+#: Coordinator errors that are worth retrying.
 COORDINATOR_BUSY = COORDINATOR_MOVED | {
     COORDINATOR_LOAD_IN_PROGRESS,
     REQUEST_TIMED_OUT,
     UNKNOWN_SERVER_ERROR,
 }
-#: The group has gone on without this member: what it owned may be others' already.
+#: The member was removed from the group, so its partitions may already be reassigned.
 EXPELLED = frozenset(
     (UNKNOWN_MEMBER_ID, ILLEGAL_GENERATION, FENCED_MEMBER_EPOCH, GROUP_ID_NOT_FOUND)
 )
-#: The leader is another one by now, or the topic is being made.
+#: The leader has moved, or the topic is still being created.
 LEADER_MOVED = frozenset(
     (
         UNKNOWN_TOPIC_OR_PARTITION,
@@ -67,14 +64,14 @@ LEADER_MOVED = frozenset(
         UNKNOWN_TOPIC_ID,
     )
 )
-#: What was refused for a reason that only people can mend is tried again so much later, and told again.
+#: Retry interval for errors that need an operator to fix them. Each attempt reports the error again.
 REFUSED_AGAIN_S = 5.0
 
 
-def may_pass(error: GofkaError, client: Client) -> bool:
-    """Asking again may help.
+def is_retriable(error: GofkaError, client: Client) -> bool:
+    """Return True if a retry may succeed.
 
-    What looks like another protocol or like TLS is a broker that goes down, once there is a cluster.
+    Once the brokers are known, an apparent protocol or TLS mismatch is just a broker shutting down.
     """
     if isinstance(error, BrokerConnectionError):
         return error.retriable or bool(client.cluster.brokers)

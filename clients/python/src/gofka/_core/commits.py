@@ -1,7 +1,4 @@
-"""What a consumer commits, and when: of the positions that it has handed out.
-
-Place in the flow: the consumer's core owns one; group/offsets.py carries it to the coordinator.
-"""
+"""Decides which positions a consumer commits. group/offsets.py sends them to the coordinator."""
 
 from __future__ import annotations
 
@@ -21,8 +18,8 @@ log = get_logger("gofka.consumer")
 CommitCallback = Callable[
     [Optional[Mapping[TopicPartition, OffsetAndMetadata]], Optional[Exception]], None
 ]
-#: A rebalance does not wait longer for the commit before it.
-_QUIETLY_WITHIN_S = 5.0
+#: Maximum time that an automatic commit may delay a rebalance.
+_AUTO_COMMIT_TIMEOUT_S = 5.0
 
 
 class Commits:
@@ -37,7 +34,7 @@ class Commits:
         self._offsets = offsets
 
     def open(self, partitions: Iterable[TopicPartition]) -> Dict[TopicPartition, OffsetAndMetadata]:
-        """Positions of these that are not committed yet."""
+        """Return the uncommitted positions of these partitions."""
         held = [self._partitions[tp] for tp in partitions if tp in self._partitions]
         return {
             each.tp: OffsetAndMetadata(each.position, "", each.epoch)
@@ -45,18 +42,18 @@ class Commits:
             if each.position is not None and each.position != each.committed
         }
 
-    async def quietly(
-        self, offsets: Mapping[TopicPartition, OffsetAndMetadata], within_s: float = _QUIETLY_WITHIN_S
+    async def auto_commit(
+        self, offsets: Mapping[TopicPartition, OffsetAndMetadata], within_s: float = _AUTO_COMMIT_TIMEOUT_S
     ) -> None:
-        """Nobody waits for it for longer; what goes wrong is logged."""
-        limit_s = min(within_s, _QUIETLY_WITHIN_S)
+        """Commit with a short timeout, and log errors instead of raising them."""
+        limit_s = min(within_s, _AUTO_COMMIT_TIMEOUT_S)
         engine = self._client.engine
         committing = engine.spawn(self._commit(offsets, limit_s), "automatic commit")
         try:
-            # Also the search for the coordinator, which has limits of its own.
-            await engine.within(limit_s, committing, "the coordinator")
+            # Also bounds the coordinator lookup, which has its own longer timeout.
+            await engine.within(limit_s, committing, "waiting for the coordinator")
         except GofkaError as error:
-            log.warning("automatic commit: %s", error)
+            log.warning("automatic commit failed: %s", error)
         finally:
             committing.cancel()
 
@@ -64,7 +61,7 @@ class Commits:
         self, offsets: Mapping[TopicPartition, OffsetAndMetadata], timeout_s: float
     ) -> None:
         if self._offsets is None:
-            raise IllegalStateError("commits need a group_id")
+            raise IllegalStateError("committing offsets requires a group_id")
         await self._offsets.commit(offsets, timeout_s)
         self._client.count("commits")
         for tp, offset in offsets.items():
@@ -77,13 +74,13 @@ class Commits:
         membership: Optional[Membership],
         timeout_s: float,
     ) -> None:
-        """All open positions when ``offsets`` is None."""
+        """Commit these offsets, or all uncommitted positions if ``offsets`` is None."""
         given = dict(self.open(self._partitions) if offsets is None else offsets)
         if given and membership is not None and membership.expelled():
-            raise CommitFailedError("this consumer is not in its group at the moment")
+            raise CommitFailedError("this consumer is not currently a member of its group")
         await self._commit(given, timeout_s)
 
-    async def and_tell(
+    async def commit_with_callback(
         self,
         offsets: Dict[TopicPartition, OffsetAndMetadata],
         membership: Optional[Membership],
@@ -95,15 +92,15 @@ class Commits:
         except GofkaError as error:
             failure = error
             if callback is None:
-                log.warning("commit: %s", error)
+                log.warning("commit failed: %s", error)
         if callback is not None:
-            call_out("a callback of commit_async", callback, offsets, failure)
+            call_out("a commit_async callback", callback, offsets, failure)
 
     async def committed(
         self, partitions: Sequence[TopicPartition], timeout_s: float
     ) -> Dict[TopicPartition, OffsetAndMetadata]:
-        """One that nobody has committed is missing."""
+        """Return committed offsets. Partitions without one are omitted."""
         if self._offsets is None:
-            raise IllegalStateError("committed offsets need a group_id")
+            raise IllegalStateError("reading committed offsets requires a group_id")
         await self._client.cluster.refresh({tp.topic for tp in partitions})
         return await self._offsets.committed(partitions, timeout_s)

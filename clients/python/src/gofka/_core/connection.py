@@ -1,8 +1,7 @@
-"""One connection to a broker: frames, versions, who gets which answer.
+"""A connection to one broker: framing, API versions, and matching responses to requests.
 
-Place in the flow: client.py makes connections and asks through them; a shell carries the bytes. Answers
-come in the order of the questions. A question that is not answered in time ends the connection, as in
-every client: what comes later could not be told from the next answer.
+client.py opens connections, and a shell moves the bytes. Responses arrive in request order, so a request
+that times out closes the whole connection, as in other Kafka clients.
 """
 
 from __future__ import annotations
@@ -32,15 +31,15 @@ _head = Struct(">ihhih")
 _two_ints = Struct(">ii")
 _int = Struct(">i")
 
-#: No answer before the versions are known is longer.
+#: Maximum response size until the connection is ready.
 FIRST_FRAME_BYTES_MAX = 1 << 20
-#: Brokers that know this version of Produce (Kafka 2.0) answer a client that is over its quota at once, and
-#: then do not read from it for a while (KIP-219); older ones answer late.
+#: Brokers that support this Produce version (Kafka 2.0) respond immediately to a client that is over its
+#: quota and then stop reading for a while (KIP-219). Older brokers delay the response instead.
 _PRODUCE, _THROTTLES_AFTERWARDS = 0, 6
 
 
 class _Pending:
-    """A question on its way."""
+    """A request that is waiting for its response."""
 
     __slots__ = ("correlation_id", "response", "version", "tagged", "deadline", "promise", "what")
 
@@ -64,7 +63,7 @@ class _Pending:
 
 
 class Connection:
-    """To one broker; implements :class:`ports.Listener`."""
+    """A connection to one broker. Implements :class:`ports.Listener`."""
 
     def __init__(
         self,
@@ -86,17 +85,17 @@ class Connection:
         #: Finalized features and their levels.
         self.features: Dict[str, int] = {}
         self.closed = False
-        #: Takes no new questions, and closes after its last answer.
+        #: If set, the connection takes no new requests and closes after its last response.
         self.retired = False
         self.is_ready = False
         self.last_used = self.engine.now
-        #: The broker does not read before, because the client is over its quota.
+        #: The broker won't read before this time because the client exceeded its quota.
         self.muted_until = 0.0
-        #: It has been seen to be a broker: what goes wrong now will pass.
+        #: True if the address is known to be a broker, so failures are treated as temporary.
         self.is_known = is_known
         self._on_end = on_end
         self._pending: Deque[_Pending] = deque()
-        #: Of requests without an answer, until the kernel has them.
+        #: Requests that expect no response (acks=0) and haven't reached the kernel yet.
         self._unanswered: Set[Promise[Any]] = set()
         self._next_id = 0
         self._chunks: List[bytes] = []
@@ -111,7 +110,7 @@ class Connection:
         self.ready: Task[None] = self.engine.spawn(self._prepare(), f"prepare {name}")
         self._setup_timer = self.engine.call_later(options.setup_timeout_s, self._setup_is_late)
 
-    # What a shell calls.
+    # Called by the shell.
 
     def on_open(self) -> None:
         self._opened.resolve(None)
@@ -135,7 +134,7 @@ class Connection:
             except GofkaError as error:
                 self._end(error)
 
-    # What the client calls.
+    # Called by the client.
 
     @property
     def in_flight(self) -> int:
@@ -144,7 +143,7 @@ class Connection:
     def version_of(
         self, request: Type[Request[Any]], low: Optional[int] = None, high: Optional[int] = None
     ) -> int:
-        """The highest version that both sides know within the bounds."""
+        """Return the highest version within the bounds that both sides support."""
         least, most = request.versions
         if low is not None:
             least = max(least, low)
@@ -159,16 +158,16 @@ class Connection:
 
         has = "no version" if theirs is None else f"versions {theirs[0]} to {theirs[1]}"
         raise UnsupportedVersionError(
-            f"{request.__name__}: {self.name} serves {has}, and the client needs one of {least} to {most}"
+            f"{request.__name__}: {self.name} supports {has}, but the client needs {least} to {most}"
         )
 
     def send(
         self, request: Request[R], version: int, timeout_s: float, answered: bool = True
     ) -> Promise[Optional[R]]:
-        """Send at once on a connection that is ready. `answered`: whether an answer will come."""
+        """Send a request on a ready connection. Pass `answered=False` if the broker won't respond."""
         promise: Promise[Optional[R]] = Promise(self.engine)
         if self.closed:
-            promise.reject(BrokerConnectionError(f"{self.name}: the connection has ended"))
+            promise.reject(BrokerConnectionError(f"{self.name}: the connection is closed"))
             return promise
         correlation_id = self._next_id
         self._next_id = (correlation_id + 1) & 0x7FFFFFFF
@@ -220,7 +219,7 @@ class Connection:
         return promise
 
     async def ask_now(self, request: Request[R], version: int) -> R:
-        """Ask before the connection is ready: for SASL and the versions."""
+        """Send a request before the connection is ready. Used for ApiVersions and SASL."""
         answer = await self.send(request, version, self.options.request_timeout_s)
         assert answer is not None
         return answer
@@ -283,14 +282,14 @@ class Connection:
 
     def _take_frame(self, frame: memoryview) -> None:
         if not self._pending:
-            raise ProtocolError(f"{self.name}: the broker sent an answer to no request")
+            raise ProtocolError(f"{self.name}: the broker sent a response with no request pending")
         pending = self._pending.popleft()
         (correlation_id,) = _int.unpack_from(frame, 0)
         if correlation_id != pending.correlation_id:
             self._pending.appendleft(pending)
             if not self.versions:
                 raise self._no_frame(bytes(frame[:4]), len(frame))
-            raise ProtocolError(f"{self.name}: the broker sent the answer to another request than the next one")
+            raise ProtocolError(f"{self.name}: the response has an unexpected correlation id")
         self.metrics["bytes_received"] = self.metrics.get("bytes_received", 0) + len(frame) + 4
         start, version = 4, pending.version
         try:
@@ -299,7 +298,7 @@ class Connection:
 
                 start = 5 if frame[4] == 0 else skip_tags(frame, 4)
             elif pending.response.api_key == 18 and bytes(frame[4:6]) == b"\0\x23":
-                version = 0  # KIP-511: a refusal has the first form, whatever was asked.
+                version = 0  # An UNSUPPORTED_VERSION response always uses version 0 (KIP-511).
             answer = pending.response.decode(frame, version, start)
         except (ProtocolError, IndexError, ValueError) as error:
             self._pending.appendleft(pending)
@@ -312,7 +311,7 @@ class Connection:
             self.close()
 
     def _throttled(self, seconds: float) -> None:
-        """What is under way is answered so much later, and has not failed."""
+        """Extend the deadlines of in-flight requests by the throttle time."""
         if self.versions.get(_PRODUCE, (0, 0))[1] < _THROTTLES_AFTERWARDS:
             return
         self.muted_until = max(self.muted_until, self.engine.now + seconds)
@@ -325,10 +324,10 @@ class Connection:
         if start[:2] in (b"\x15\x03", b"\x16\x03"):
             return NotKafkaError(f"{self.name}: this port uses TLS")
         if self.versions:
-            return ProtocolError(f"{self.name}: an answer cannot have {size} bytes")
-        return NotKafkaError(f"{self.name}: this is not Kafka's protocol ({start!r})")
+            return ProtocolError(f"{self.name}: invalid response size of {size} bytes")
+        return NotKafkaError(f"{self.name}: the server does not speak the Kafka protocol ({start!r})")
 
-    # Ending.
+    # Closing.
 
     def _check_deadlines(self) -> None:
         self._timer = None
@@ -343,16 +342,16 @@ class Connection:
 
         for pending in list(self._pending):
             if pending.deadline <= now:
-                error = RequestTimedOutError(f"{self.name}: no answer to {pending.what} in time")
+                error = RequestTimedOutError(f"{self.name}: {pending.what} timed out")
                 pending.promise.reject(error)
-        self._end(BrokerConnectionError(f"{self.name}: {first.what} was not answered", True))
+        self._end(BrokerConnectionError(f"{self.name}: closed the connection because {first.what} timed out", True))
 
     def _why_ended(self, what: str) -> GofkaError:
         if not self._opened.done:
             return BrokerConnectionError(f"{self.name}: {what}")
         if not self.versions and not self.is_known:
             tls = "" if self.options.tls else ", perhaps because this port uses TLS"
-            return NotKafkaError(f"{self.name}: {what} at the first request{tls}")
+            return NotKafkaError(f"{self.name}: {what} on the first request{tls}")
         if self.versions and not self.is_ready and self.options.sasl is not None and not self.is_known:
             from .._errors import AuthenticationError
 
@@ -379,8 +378,8 @@ class Connection:
             elif isinstance(error, ClientClosedError) or error.fatal or not self.is_ready:
                 each.promise.reject(error)
             else:
-                told = BrokerConnectionError(str(error), True)
-                told.__cause__ = error
-                each.promise.reject(told)
+                wrapped = BrokerConnectionError(str(error), True)
+                wrapped.__cause__ = error
+                each.promise.reject(wrapped)
         self._chunks = []
         self._on_end(self, error)

@@ -1,17 +1,17 @@
-"""A consumer without its thread: subscription, assignment, group, positions and what is fetched ahead.
+"""The consumer's logic, without I/O: subscription, assignment, group membership, positions and prefetching.
 
-Place in the flow: consumer.py and aio/consumer.py are its shells. ``async def`` methods run on the
-engine's thread; the few that the application's thread calls directly say so, and take no lock.
+consumer.py and aio/consumer.py wrap it. ``async def`` methods run on the engine's thread. The few
+methods that the application's thread calls directly say so, and take no lock.
 
-    subscription.py     which topics
-    group/              the group: what is ours
-    positions.py        where to begin in it
-    fetcher.py          what has been fetched of it
-    group/offsets.py    how far it has been read
+    subscription.py     which topics to read
+    group/              which partitions this member owns
+    positions.py        where to start in each partition
+    fetcher.py          prefetched records
+    group/offsets.py    committed offsets
 
-The application works on what a poll gave it until it polls again. So partitions are given up, taken over
-and told to the listener only while it is in a poll: nobody else reads a partition, nor commits for it,
-while the application still works on its records. Such a step waits in gates.py.
+The application may still be processing a poll's records until it polls again. Partitions are therefore
+revoked and assigned only during a poll, so that no other member reads or commits a partition in the
+meantime. Rebalance steps wait in gates.py until then.
 """
 
 from __future__ import annotations
@@ -41,14 +41,14 @@ from .tasks import Signal
 from .watches import Watches
 
 class ConsumerCore(HandOut):
-    """One consumer. See the module's text for who may call what."""
+    """State of one consumer. The module docstring has the threading rules."""
 
     def __init__(self, ports: Ports, settings: ConsumerSettings) -> None:
         super().__init__(Client(ports, settings.common), settings)
         self.engine = ports.engine
-        self.client.told_metrics = self.metrics
+        self.client.read_metrics = self.metrics
         self.client.cluster.auto_create = settings.auto_create
-        #: The application waits in a poll.
+        #: True while the application is blocked in a poll.
         self.is_polling = False
         self.partitions: Dict[TopicPartition, AssignedPartition] = {}
         self._gates = Gates(self.engine)
@@ -73,7 +73,7 @@ class ConsumerCore(HandOut):
         self._positions: Optional[Positions] = None
 
     def _start(self) -> None:
-        """With the first partition or subscription."""
+        """Start the background tasks on the first assignment or subscription."""
         if self._positions is not None:
             return
         self._positions = Positions(
@@ -87,25 +87,25 @@ class ConsumerCore(HandOut):
         )
         self._watches.start(self._fetcher.wake)
 
-    # ------------------------------------------------------------ polls
+    # Polling.
 
     @property
     def wants_wake(self) -> bool:
-        """Called by the application's thread: fetching has stopped for want of room."""
+        """True if fetching has stopped because the buffer is full. Read by the application's thread."""
         return self._fetcher.is_starved
 
     def wake_fetcher(self) -> None:
         self._fetcher.wake()
 
     def rewind(self) -> None:
-        """What could not be decoded is fetched anew."""
+        """Refetch the partitions that failed to decode."""
         for partition in self.order:
             if partition.is_stuck:
                 partition.rewind()
         self._fetcher.wake()
 
     def woken(self) -> None:
-        """Whoever waits looks again."""
+        """Wake a waiting poll."""
         self._something.set()
 
     def attend(self) -> None:
@@ -113,15 +113,16 @@ class ConsumerCore(HandOut):
         self._something.set()
 
     def fail(self, error: Exception) -> None:
-        """The next poll raises it."""
+        """Store an error for the next poll to raise."""
         if self._failure is None or not getattr(self._failure, "fatal", False):
             self._failure = error
         self.attend()
 
     async def wait(self, timeout_s: float, is_woken: Callable[[], bool] = lambda: False) -> None:
-        """Until there is something for a poll, or the time is over.
+        """Wait until a poll has work to do or the timeout passes.
 
-        :param is_woken: whether it was to end before it began."""
+        :param is_woken: returns True if `wakeup` was called before the wait started.
+        """
         if self.membership is None and not self.partitions and self._subscription.is_empty:
             raise IllegalStateError("the consumer has nothing to read: subscribe() to topics or assign() partitions first")
         if self.attention or self.has_records() or is_woken():
@@ -135,7 +136,7 @@ class ConsumerCore(HandOut):
             self.is_polling = False
 
     async def next_gate(self) -> Optional[Gate]:
-        """What the application is to be told now; raises what has gone wrong."""
+        """Return the next rebalance step for the application, or raise the pending error."""
         gate = self._gates.first()
         if gate is not None:
             if gate.kind == REVOKED and self.membership is not None and self.membership.expelled():
@@ -143,13 +144,13 @@ class ConsumerCore(HandOut):
             if gate.kind == ASSIGNED:
                 self._add(gate.partitions)
             elif gate.kind == REVOKED and self.settings.auto_commit:
-                await self.commits.quietly(self.commits.open(gate.partitions))
+                await self.commits.auto_commit(self.commits.open(gate.partitions))
             return gate
         self.attention = False
         if self.is_commit_due:
             self.is_commit_due = False
             offsets = self.commits.open(self.partitions)
-            self.engine.daemon(self.commits.quietly(offsets), "auto commit")
+            self.engine.daemon(self.commits.auto_commit(offsets), "auto commit")
         self._raise_failure()
         return None
 
@@ -160,13 +161,13 @@ class ConsumerCore(HandOut):
                 self.attention = True
             else:
                 self._failure = None
-            # What is raised again would drag all tracebacks before along.
+            # Re-raising the same exception would otherwise grow its traceback each time.
             raise failure.with_traceback(None)
 
     def gate_passed(self, gate: Gate) -> None:
-        """The application has been told."""
+        """Finish a rebalance step after the listener has run."""
         if gate.kind == ASSIGNED:
-            # The listener may have sought: what has a position keeps it.
+            # The listener may have called seek; partitions that have a position keep it.
             held = [self.partitions[tp] for tp in gate.partitions if tp in self.partitions]
             if self._positions is not None:
                 self._positions.want(held)
@@ -177,7 +178,7 @@ class ConsumerCore(HandOut):
         self.attend()
         await passed
 
-    # ------------------------------------------------------------ what the membership tells
+    # Called by the membership.
 
     def subscribed(self) -> List[str]:
         return self._subscription.topics
@@ -188,7 +189,7 @@ class ConsumerCore(HandOut):
 
     async def release(self, partitions: Sequence[TopicPartition], kind: str) -> None:
         if kind == LOST:
-            # Not read any further, even before the application hears of it.
+            # Stop reading immediately, before the listener is notified.
             self._forget(partitions)
         await self._pass_gate(kind, partitions)
         self._forget(partitions)
@@ -200,7 +201,7 @@ class ConsumerCore(HandOut):
         self.fail(error)
         held = list(self.partitions)
         if held:
-            self.engine.daemon(self.release(held, LOST), "after the group")
+            self.engine.daemon(self.release(held, LOST), "release after group failure")
 
     def _subscription_changed(self) -> None:
         if self.membership is not None:
@@ -214,7 +215,7 @@ class ConsumerCore(HandOut):
         if self.membership is not None:
             self.membership.commit_refused(code, by)
 
-    # ------------------------------------------------------------ partitions
+    # Partitions.
 
     def _add(self, partitions: Iterable[TopicPartition]) -> None:
         for tp in partitions:
@@ -232,14 +233,14 @@ class ConsumerCore(HandOut):
         self.client.metrics["assigned_partitions"] = len(self.partitions)
 
     def partition(self, tp: TopicPartition) -> AssignedPartition:
-        """:raises IllegalStateError: it is not assigned."""
+        """Return an assigned partition, or raise IllegalStateError."""
         found = self.partitions.get(tp)
         if found is None:
             raise IllegalStateError(f"{tp[0]}-{tp[1]} is not assigned to this consumer")
         return found
 
     def _gone(self, partition: AssignedPartition, end: Optional[int] = None) -> None:
-        """The log has nothing at its position, or something else from `end` on."""
+        """Handle a position that is out of range, or a log that was truncated at `end`."""
         assert self._positions is not None
         if end is None:
             self._positions.reset(partition)
@@ -248,7 +249,7 @@ class ConsumerCore(HandOut):
 
     async def subscribe(self, topics: Sequence[str], pattern: TopicPattern) -> None:
         if self._is_assigned_by_hand:
-            raise IllegalStateError("partitions were assigned by hand; unsubscribe first")
+            raise IllegalStateError("partitions were assigned with assign(); call unsubscribe() first")
         is_modern = self._link is not None and self.settings.protocol == "consumer"
         if isinstance(pattern, SubscriptionPattern) and not is_modern:
             raise IllegalStateError('a SubscriptionPattern needs a group with group_protocol="consumer"')
@@ -260,7 +261,7 @@ class ConsumerCore(HandOut):
 
     async def assign(self, partitions: Sequence[TopicPartition]) -> None:
         if self.membership is not None:
-            raise IllegalStateError("topics were subscribed to; unsubscribe first")
+            raise IllegalStateError("the consumer is subscribed to topics; call unsubscribe() first")
         self._start()
         self._is_assigned_by_hand = bool(partitions)
         self._forget([tp for tp in self.partitions if tp not in set(partitions)])
@@ -290,7 +291,7 @@ class ConsumerCore(HandOut):
     async def position(self, tp: TopicPartition, timeout_s: float) -> int:
         until = self.engine.now + timeout_s
         if self._positions is not None:
-            # Or a listener that hears of new partitions would wait for its own end.
+            # Start the lookup now, or calling this from on_partitions_assigned would deadlock.
             self._positions.want([self.partition(tp)])
         while True:
             found = self.partition(tp)
@@ -301,33 +302,33 @@ class ConsumerCore(HandOut):
                 raise ClientTimeoutError(f"the position of {tp[0]}-{tp[1]} was not known within {timeout_s:.3g} s")
             await self._something.wait(min(0.02, max(0.001, until - self.engine.now)))
 
-    # ------------------------------------------------------------ offsets and topics
+    # Offsets and topics.
 
     async def commit(
         self, offsets: Optional[Mapping[TopicPartition, OffsetAndMetadata]], timeout_s: float
     ) -> None:
-        """All open positions when ``offsets`` is None."""
+        """Commit these offsets, or all uncommitted positions if ``offsets`` is None."""
         await self.commits.commit(offsets, self.membership, timeout_s)
 
     def commit_later(
         self, offsets: Dict[TopicPartition, OffsetAndMetadata], callback: Optional[CommitCallback]
     ) -> None:
-        telling = self.commits.and_tell(offsets, self.membership, callback)
-        self.engine.daemon(telling, "commit")
+        committing = self.commits.commit_with_callback(offsets, self.membership, callback)
+        self.engine.daemon(committing, "commit")
 
     def uncommitted(self) -> Dict[TopicPartition, OffsetAndMetadata]:
-        """Called by the application's thread: what :meth:`commit` would commit now."""
+        """Return the offsets that :meth:`commit` would commit now. Called by the application's thread."""
         return self.commits.open([each.tp for each in self.order])
 
     async def offsets(
         self, times: Mapping[TopicPartition, int], timeout_s: float
     ) -> Dict[TopicPartition, OffsetAndTimestamp]:
-        """For times in ms since 1970, or list_offsets.EARLIEST and LATEST."""
+        """Look up offsets by timestamp in milliseconds, or by list_offsets.EARLIEST or LATEST."""
         return await list_offsets(self.client, times, timeout_s, self.settings.read_committed)
 
     def group_metadata(self) -> ConsumerGroupMetadata:
         if self._link is None:
-            raise IllegalStateError("the consumer is in no group: set group_id")
+            raise IllegalStateError("the consumer is not in a group; set group_id")
         who = self._identity() or Identity("", -1, self.settings.instance_id)
         return ConsumerGroupMetadata(
             self._link.group_id, who.generation_id, who.member_id, who.instance_id
@@ -340,26 +341,26 @@ class ConsumerCore(HandOut):
         return set(info.all) if info is not None and info.all else None
 
     async def topics(self) -> List[str]:
-        """All topics that may be seen, but Kafka's own."""
+        """Return all visible topics except internal ones."""
         answer = await self.client.ask_any(MetadataRequest(None), min_version=4)
         return sorted(each.name for each in answer.topics if each.name and not each.is_internal)
 
-    # ------------------------------------------------------------ the end
+    # Closing.
 
     async def begin_leaving(self, autocommit: bool, within_s: float) -> Gate:
-        """Commits what is to be committed, and says what the application is to be told."""
+        """Run the final automatic commit and return the revocation to pass to the listener."""
         held = list(self.partitions)
         self._gates.clear()
         membership = self.membership
         is_out = membership is not None and membership.expelled()
         kind = LOST if is_out else REVOKED
         if autocommit and self.settings.auto_commit and not is_out:
-            await self.commits.quietly(self.commits.open(held), within_s)
-        told = held if membership is not None else []
-        return Gate(kind, told, self.engine.promise())
+            await self.commits.auto_commit(self.commits.open(held), within_s)
+        released = held if membership is not None else []
+        return Gate(kind, released, self.engine.promise())
 
     async def leave(self, within_s: float) -> None:
-        """Out of the group; nothing is subscribed to or assigned any more."""
+        """Leave the group and clear the subscription and assignment."""
         membership, self.membership = self.membership, None
         self._forget(list(self.partitions))
         self._subscription.stop()
@@ -370,7 +371,7 @@ class ConsumerCore(HandOut):
             await leave_within(self.engine, membership, within_s)
 
     def close(self) -> None:
-        """After :meth:`leave`."""
+        """Stop the background tasks and close the connections. Call :meth:`leave` first."""
         self._is_closed = True
         self._fetcher.close()
         if self._positions is not None:
@@ -379,15 +380,15 @@ class ConsumerCore(HandOut):
         self.client.close()
 
     def metrics(self) -> Dict[str, float]:
-        """Counters since the start, and the lag of each partition."""
-        told = dict(self.client.metrics)
-        told["bytes_fetched"] = self._fetcher.bytes_fetched
-        told["fetches"] = self._fetcher.fetches
-        told["bytes_buffered"] = sum(each.buffered for each in self.order)
+        """Return the consumer's counters and each partition's lag."""
+        numbers = dict(self.client.metrics)
+        numbers["bytes_fetched"] = self._fetcher.bytes_fetched
+        numbers["fetches"] = self._fetcher.fetches
+        numbers["bytes_buffered"] = sum(each.buffered for each in self.order)
         if self.membership is not None:
-            told["rebalances"] = self.membership.rebalances
+            numbers["rebalances"] = self.membership.rebalances
         for each in self.order:
             lag = each.lag(self.settings.read_committed)
             if lag is not None:
-                told[f"lag.{each.topic}-{each.partition}"] = lag
-        return told
+                numbers[f"lag.{each.topic}-{each.partition}"] = lag
+        return numbers

@@ -1,7 +1,4 @@
-"""What the blocking consumer and its asyncio twin have in common: everything that waits for nothing.
-
-Place in the flow: consumer.py and aio/consumer.py derive from it.
-"""
+"""The rebalance listener, and the non-blocking methods that both consumers inherit."""
 
 from __future__ import annotations
 
@@ -17,25 +14,28 @@ from .readable import client_text
 
 
 class RebalanceListener:
-    """What an application may want to know of its group. Derive from it, and override.
+    """Callbacks for changes to a consumer's assignment. Subclass it and override the methods you need.
 
-    The methods are called by the thread that polls, within its poll, and may use the consumer. What
-    they raise is raised by that poll. For ``gofka.aio`` they may be ``async def``.
+    The methods run inside `poll`, on the polling thread, and may use the consumer. Their exceptions
+    propagate from that poll. With ``gofka.aio`` they may be ``async def``.
     """
 
     def on_partitions_assigned(self, assigned: List[TopicPartition]) -> Any:
-        """These are new; positions are looked up afterwards, so that seeking here spares that."""
+        """Called with newly assigned partitions, before their positions are looked up. You can seek here."""
 
     def on_partitions_revoked(self, revoked: List[TopicPartition]) -> Any:
-        """These will be others' when this returns: the last chance to commit."""
+        """Called before partitions move to other members. This is your last chance to commit them."""
 
     def on_partitions_lost(self, lost: List[TopicPartition]) -> Any:
-        """These may be others' already: nothing can be committed any more."""
+        """Called when other members may already own these partitions, so it's too late to commit.
+
+        By default, calls :meth:`on_partitions_revoked`.
+        """
         return self.on_partitions_revoked(lost)
 
 
 def listener_call(listener: Optional[RebalanceListener], kind: str, partitions: List[TopicPartition]) -> Any:
-    """What the listener answers: for asyncio it may be awaitable."""
+    """Call the listener and return its result, which may be awaitable with asyncio."""
     if listener is None or (not partitions and kind != "assigned"):
         return None
     name = f"on_partitions_{kind}"
@@ -46,7 +46,9 @@ def listener_call(listener: Optional[RebalanceListener], kind: str, partitions: 
 
 
 class InUse:
-    """A consumer is no queue: two that poll it would each get a part of the order."""
+    """Rejects concurrent polls, which would split a partition's records between callers and break their
+    order.
+    """
 
     def __init__(self) -> None:
         self._lock = Lock()
@@ -60,13 +62,13 @@ class InUse:
 
 
 class Shell(Protocol):
-    """What runs the core, as far as both twins have it in common."""
+    """The part of the shell interface that both consumers use."""
 
     def post(self, callback: Callable[..., None], *args: Any) -> None: ...
 
 
 class ConsumerFace:
-    """See the module's text."""
+    """Non-blocking methods shared by the blocking and asyncio consumers."""
 
     _core: ConsumerCore
     _shell: Shell
@@ -88,68 +90,70 @@ class ConsumerFace:
             raise ClientClosedError("the consumer is closed")
 
     def _seconds(self, timeout_ms: Optional[float]) -> float:
-        """What a call may take: default_api_timeout_ms if nothing is said."""
+        """Convert a timeout to seconds. None means default_api_timeout_ms."""
         if timeout_ms is None:
             return self._core.settings.common.api_timeout_s
         return max(0.0, timeout_ms / 1000)
 
     def assignment(self) -> Set[TopicPartition]:
-        """Partitions that are read at the moment."""
+        """Return the partitions currently assigned to this consumer."""
         return {each.tp for each in self._core.order}
 
     def subscription(self) -> Optional[Set[str]]:
-        """Topics that are subscribed to (those that match, for a pattern); None when there are none."""
+        """Return the subscribed topics (for a pattern, the matching ones), or None if there aren't any."""
         return set(self._core.subscribed()) or None
 
     def paused(self) -> Set[TopicPartition]:
-        """Partitions that were paused."""
+        """Return the paused partitions."""
         return {each.tp for each in self._core.order if each.is_paused}
 
     def highwater(self, partition: TopicPartition) -> Optional[int]:
-        """The offset behind the last record that all replicas have, as of the last fetch."""
+        """Return a partition's high watermark as of the last fetch, or None before the first fetch."""
         return self._core.partition(partition_of(partition)).high_watermark
 
     def lag(self, partition: TopicPartition) -> Optional[int]:
-        """Records of the partition that are still to be read, as of the last fetch.
+        """Return how many offsets remain to be read as of the last fetch, or None before the first fetch.
 
-        Counted in offsets, up to the last stable one with ``isolation_level="read_committed"``. None
-        before the first fetch.
+        With ``isolation_level="read_committed"``, counts up to the last stable offset.
         """
         held = self._core.partition(partition_of(partition))
         return held.lag(self._core.settings.read_committed)
 
     def group_metadata(self) -> ConsumerGroupMetadata:
-        """Who this consumer is in its group, for ``producer.send_offsets_to_transaction``.
+        """Return this consumer's group identity, for ``producer.send_offsets_to_transaction``.
 
-        :raises IllegalStateError: there is no group_id.
+        :raises IllegalStateError: if group_id isn't set.
         """
         return self._core.group_metadata()
 
     def commit_async(
         self, offsets: Optional[CommitOffsets] = None, callback: Optional[CommitCallback] = None
     ) -> None:
-        """As :meth:`commit`, but without waiting.
+        """Commit like :meth:`commit`, but without waiting.
 
-        :param callback: ``(offsets, error)`` when it is done, on the client's thread.
+        :param callback: called as ``callback(offsets, error)`` on the client's thread.
         """
         self._check_open()
-        # Without offsets, records that the application gets from here on aren't part of the commit.
+        # Capture the positions now, so that records returned later aren't part of this commit.
         given = self._core.uncommitted() if offsets is None else offsets_of(offsets)
         self._shell.post(self._core.commit_later, given, callback)
 
     def metrics(self) -> Dict[str, float]:
-        """Counters since the start, by name: records_consumed, bytes_fetched, fetches, requests,
-        bytes_buffered, rebalances, commits, assigned_partitions, and lag.TOPIC-PARTITION of each."""
+        """Return the consumer's metrics by name.
+
+        They include records_consumed, bytes_fetched, fetches, requests, bytes_buffered, rebalances,
+        commits, assigned_partitions, and lag.TOPIC-PARTITION for each partition.
+        """
         return self._core.metrics()
 
     def bootstrap_connected(self) -> bool:
-        """Whether any broker has answered yet."""
+        """Return True once a broker has responded."""
         return bool(self._core.client.cluster.brokers)
 
 
 def committed_answer(
     given: Any, found: Dict[TopicPartition, OffsetAndMetadata], metadata: bool
 ) -> Union[None, int, OffsetAndMetadata]:
-    """What :meth:`committed` answers for one partition."""
+    """Return the result of :meth:`committed` for one partition."""
     offset = found.get(given)
     return offset if metadata or offset is None else offset.offset

@@ -1,8 +1,7 @@
-"""What an answer means for each batch that was sent, and when one is given up.
+"""Handles produce responses: completes, retries or fails each batch.
 
-Place in the flow: the base of the sender, which takes batches and sends them. Here they go back to the front
-of their queue, in the order of sequences, or are done, and `finish` tells the futures. Lives on the engine's
-thread.
+This is the sender's base class. A retried batch returns to the front of its queue in sequence order.
+Runs on the engine's thread.
 """
 
 from __future__ import annotations
@@ -41,7 +40,7 @@ _MOVED = (
     errors.LeaderNotAvailableError.code,
     errors.KafkaStorageError.code,
 )
-#: Retriable here although Kafka's table says no: the metadata is refreshed before.
+#: Kafka marks these as not retriable, but a retry can succeed after a metadata refresh.
 _RETRIED_TOO = (errors.InconsistentTopicIdError.code, errors.UnknownTopicIdError.code)
 
 
@@ -52,17 +51,17 @@ class Deliveries:
         self.config = config
         self.accumulator = accumulator
         self.transactions: Optional[Transactions] = None
-        #: After this nothing can be sent any more.
+        #: Set after a fatal error. Nothing more can be sent.
         self.fatal: Optional[GofkaError] = None
         self._expiry: Optional[Timer] = None
-        #: Set whenever batches may have ended.
+        #: Signaled whenever batches may have completed.
         self.progress = Signal(self.engine)
 
     def wake(self) -> None:
-        """There may be something to send."""
+        """Check for batches to send."""
         raise NotImplementedError
 
-    # Answers.
+    # Responses.
 
     def _answered(
         self,
@@ -120,11 +119,11 @@ class Deliveries:
                     if not learnt:
                         self.client.cluster.stale()
                 where = f"{batch.part.topic}-{batch.part.number}"
-                told = answer.error_message
-                error = errors.for_code(code, f"{where}: {told}" if told else where)
+                message = answer.error_message
+                error = errors.for_code(code, f"{where}: {message}" if message else where)
                 self._failed(batch, error)
         if left:
-            missing = errors.UnknownServerError("the broker's answer leaves out a partition")
+            missing = errors.UnknownServerError("the broker's response is missing a partition")
             self._all_failed(list(left.values()), missing)
 
     def _all_failed(self, batches: List[PendingBatch], error: GofkaError) -> None:
@@ -137,11 +136,11 @@ class Deliveries:
             part.in_flight.remove(batch)
             part.failures = 0
             if batch.done:
-                return  # It was too late for whoever sent it.
+                return  # The batch has already failed, for example by timing out.
             batch.base_offset, batch.append_time = base_offset, append_time
             self.client.count("records_sent", batch.count)
             self.accumulator.finish(batch)
-        _tell(batch)
+        _run_callbacks(batch)
 
     def _failed(self, batch: PendingBatch, error: GofkaError) -> None:
         part, accumulator = batch.part, self.accumulator
@@ -149,7 +148,7 @@ class Deliveries:
         with accumulator.lock:
             part.in_flight.remove(batch)
             if batch.done:
-                # Given up already; whether it was written is not known.
+                # The batch has already failed, and the broker may or may not have written it.
                 part.must_reset = part.must_reset or batch.sequence >= 0
                 return
             if self._may_retry(batch, error):
@@ -169,7 +168,7 @@ class Deliveries:
         self._give_up(batch, error)
 
     def _put_back(self, batch: PendingBatch) -> None:
-        """To its place in the queue: by sequence, else before all that is newer."""
+        """Requeue a batch in sequence order, or at the front if it has no sequence."""
         part = batch.part
         queue = part.queue
         at = 0
@@ -188,7 +187,7 @@ class Deliveries:
         code = error.code if isinstance(error, errors.BrokerError) else None
         part = batch.part
         if code == _OUT_OF_ORDER:
-            # Something before it has not arrived yet; if there is nothing, records were lost.
+            # Retry only if an earlier batch is still pending. Otherwise the broker has lost records.
             earlier = [*part.in_flight, *part.queue]
             return any(before(other, batch) for other in earlier)
         if code == _UNKNOWN_PRODUCER and self.config.idempotent:
@@ -219,16 +218,16 @@ class Deliveries:
             self.accumulator.finish(batch)
         if self.transactions is not None:
             self.transactions.batch_failed(error)
-        _tell(batch)
+        _run_callbacks(batch)
         self.progress.set()
 
-    # Ends.
+    # Timeouts and failures.
 
     def _tick_s(self) -> float:
         return min(1.0, max(0.01, self.config.delivery_s / 20))
 
     def _expire(self) -> None:
-        """Give up what was not delivered in time."""
+        """Fail batches that have exceeded delivery_timeout_ms."""
         self._expiry = None
         now, accumulator = self.engine.now, self.accumulator
         late: List[PendingBatch] = []
@@ -243,7 +242,7 @@ class Deliveries:
         for batch in late:
             seconds = self.config.delivery_s
             where = f"{batch.part.topic}-{batch.part.number}"
-            why = "" if batch.last_error is None else f"; the last attempt: {batch.last_error}"
+            why = "" if batch.last_error is None else f"; last error: {batch.last_error}"
             error = DeliveryTimeoutError(f"{where}: not acknowledged within {seconds:.3g} s{why}")
             error.__cause__ = batch.last_error
             self._give_up(batch, error)
@@ -260,7 +259,7 @@ class Deliveries:
                 self.accumulator.active.pop(part, None)
 
     def fail_all(self, error: GofkaError) -> None:
-        """Give up everything that is not done, also what is in flight."""
+        """Fail all incomplete batches, including those in flight."""
         accumulator = self.accumulator
         with accumulator.lock:
             batches = list(accumulator.incomplete)
@@ -270,9 +269,9 @@ class Deliveries:
             self._give_up(batch, error)
 
     def drop_queued(self, error: Optional[GofkaError] = None) -> None:
-        """Give up what has not left, because its transaction is aborted."""
+        """Fail all batches that aren't in flight, because their transaction is being aborted."""
         accumulator = self.accumulator
-        told = error if error is not None else TransactionAbortedError("the transaction was aborted")
+        failure = error if error is not None else TransactionAbortedError("the transaction was aborted")
         with accumulator.lock:
             flying = {batch for part in accumulator.parts.values() for batch in part.in_flight}
             batches = [batch for batch in accumulator.incomplete if batch not in flying]
@@ -280,15 +279,15 @@ class Deliveries:
                 self._unqueue(batch)
         for batch in batches:
             with accumulator.lock:
-                batch.error = told
+                batch.error = failure
                 accumulator.finish(batch)
                 batch.part.must_reset = batch.part.must_reset or batch.sequence >= 0
-            _tell(batch)
+            _run_callbacks(batch)
         self.progress.set()
 
 
 def before(one: PendingBatch, other: PendingBatch) -> bool:
-    """Whether it comes earlier in its partition, by sequences, which wrap around."""
+    """Return True if `one` precedes `other` in its partition. Sequences wrap around."""
     if one.sequence < 0 or one.producer != other.producer:
         return False
     return one is not other and 0 < (other.sequence - one.sequence) % SEQUENCES < SEQUENCES // 2
@@ -300,8 +299,8 @@ def is_over(batch: PendingBatch) -> bool:
     return batch.done
 
 
-def _tell(batch: PendingBatch) -> None:
-    """Run the callbacks; one that raises is logged."""
+def _run_callbacks(batch: PendingBatch) -> None:
+    """Run a batch's delivery callbacks. Exceptions are logged."""
     callbacks, batch.callbacks = batch.callbacks, None
     for index, callback in callbacks or ():
-        batch.tell(index, callback)
+        batch.run_callback(index, callback)

@@ -1,7 +1,7 @@
-"""Fetches ahead of the application: long polls at every broker that leads something, in one session each
-(KIP-227), up to a bound in bytes.
+"""Prefetches records for assigned partitions, up to a byte limit.
 
-Place in the flow: the consumer's core gives it partitions with positions; what comes goes into them.
+The fetcher keeps one long poll and one fetch session (KIP-227) per broker, and appends the results to
+each AssignedPartition.
 """
 
 from __future__ import annotations
@@ -25,18 +25,18 @@ _EPOCH_MAX = 0x7FFFFFFF
 _IDS_FROM = 13
 _ZERO = bytes(16)
 _SESSION_LOST = frozenset((codes.FETCH_SESSION_ID_NOT_FOUND, codes.INVALID_FETCH_SESSION_EPOCH))
-#: Beyond what the broker may wait.
+#: How long to read from a preferred replica before checking with the leader again.
 _REPLICA_FOR_S = 300.0
 
 
 class FetchOptions(NamedTuple):
-    """Sizes in bytes, times in seconds."""
+    """Fetch settings. Sizes are in bytes and times in seconds."""
 
     min_bytes: int
     max_bytes: int
     partition_max_bytes: int
     max_wait_s: float
-    #: Of everything that is fetched and not yet handed out.
+    #: Limit on data that is fetched but not yet returned to the application.
     buffer_bytes: int
     read_committed: bool
     rack: str
@@ -60,12 +60,14 @@ class _Session:
     def __init__(self) -> None:
         self.id = 0
         self.epoch = 0
-        #: What the broker holds of each partition: offset and leader epoch; with the topic's id.
+        #: Offset, leader epoch and topic id that the broker has cached for each partition.
         self.sent: Dict[TopicPartition, Tuple[int, int, bytes]] = {}
 
 
 class Fetcher:
-    """``failed`` hears of what no retry mends; ``out_of_range`` and ``truncated`` of positions that the log lacks."""
+    """Calls ``failed`` for non-retriable errors, and ``out_of_range`` or ``truncated`` for invalid
+    positions.
+    """
 
     def __init__(
         self,
@@ -88,10 +90,10 @@ class Fetcher:
         self._busy: Set[int] = set()
         self._blocked: Dict[int, float] = {}
         self._backoffs: Dict[int, Backoff] = {}
-        #: Of the answer that is being read.
+        #: Broker endpoints from the response that is being processed.
         self._endpoints: List[Tuple[int, str, int, Optional[str]]] = []
         self._is_closed = False
-        #: There is no room: whoever hands records out is to call :meth:`wake`.
+        #: Set when the buffer is full. The code that returns records must then call :meth:`wake`.
         self.is_starved = False
         self.bytes_fetched = 0
         self.fetches = 0
@@ -100,11 +102,11 @@ class Fetcher:
         self._is_closed = True
 
     def wake(self) -> None:
-        """Start a fetch at every broker that leads something wanted and has none under way."""
+        """Start a fetch on every broker that has fetchable partitions and no fetch in flight."""
         if self._is_closed:
             return
         self.is_starved = False
-        # What is paused may stay for long, and must not keep the others from being read.
+        # Don't count paused partitions: their data may stay buffered for long and would block the rest.
         held = sum(each.buffered for each in self.partitions.values() if not each.is_paused)
         room = self._options.buffer_bytes - held
         wanted: Dict[int, List[AssignedPartition]] = {}
@@ -118,7 +120,7 @@ class Fetcher:
                 elif not self._truncation.is_due(partition, self._epoch(partition)):
                     wanted.setdefault(node_id, []).append(partition)
                 elif partition.buffered:
-                    # What the former leader gave comes first.
+                    # Return the previous leader's records before checking for truncation.
                     self.is_starved = True
                 else:
                     doubtful.setdefault(node_id, {})[partition] = self._epoch(partition)
@@ -138,7 +140,7 @@ class Fetcher:
             return False
         if partition.blocked_until > self._engine.now:
             return False
-        # Everybody has a share, so that none has all of it.
+        # Limit each partition to its share so that a single one can't fill the buffer.
         share = max(self._options.buffer_bytes // len(self.partitions), 1)
         if room <= 0 or partition.buffered >= share:
             self.is_starved = True
@@ -160,14 +162,14 @@ class Fetcher:
         partition.blocked_until = self._engine.now + delay_s
         self._engine.call_later(delay_s, self.wake)
 
-    # ------------------------------------------------------------ one fetch
+    # Requests.
 
     async def _fetch(self, node_id: int, partitions: List[AssignedPartition], room: int) -> None:
         session = self._sessions.setdefault(node_id, _Session())
         versions = {each: each.version for each in partitions}
         try:
             version = await self._client.version(node_id, FetchRequest, lane="fetch")
-            # Without an id of every topic only by names.
+            # Fall back to topic names unless every topic has an id.
             ids = {each.topic: self._topic_id(each.topic) for each in partitions}
             if _ZERO in ids.values() or version < _IDS_FROM:
                 version = min(version, _IDS_FROM - 1)
@@ -206,8 +208,8 @@ class Fetcher:
         self._blocked[node_id] = self._engine.now + delay_s
         self._engine.call_later(delay_s, self.wake)
         self._client.cluster.stale()
-        if codes.may_pass(error, self._client):
-            log.info("fetching from node %d: %s", node_id, error)
+        if codes.is_retriable(error, self._client):
+            log.info("fetch from node %d failed: %s", node_id, error)
         else:
             self._failed(error)
 
@@ -223,7 +225,7 @@ class Fetcher:
     def _request(
         self, session: _Session, partitions: List[AssignedPartition], room: int, version: int
     ) -> FetchRequest:
-        """In a session only partitions whose offset has moved are named again."""
+        """Build a fetch request. An incremental fetch lists only the partitions whose state has changed."""
         options = self._options
         wanted = {each.tp for each in partitions}
         forgotten: Dict[Tuple[str, bytes], List[int]] = {}
@@ -268,14 +270,14 @@ class Fetcher:
         )
 
     def _epoch(self, partition: AssignedPartition) -> int:
-        """What we know of the leader; a follower may lag behind in it, so it is not told."""
+        """Return the leader epoch to send, or -1 for a follower, whose epoch may lag."""
         if partition.read_from is not None:
             return -1
         info = self._client.cluster.topics.get(partition.topic)
         known = None if info is None else info.partitions.get(partition.partition)
         return -1 if known is None else known.leader_epoch
 
-    # ------------------------------------------------------------ what it brought
+    # Responses.
 
     def _take(
         self,
@@ -290,7 +292,7 @@ class Fetcher:
             session.id = answer.session_id
             session.epoch = 1 if session.epoch == _EPOCH_MAX else session.epoch + 1
         names = self._client.cluster.names
-        has_news = False
+        has_records = False
         for topic in answer.responses:
             name = topic.topic or names.get(bytes(topic.topic_id))
             if name is None:
@@ -299,11 +301,12 @@ class Fetcher:
             for each in topic.partitions:
                 tp = TopicPartition(name, each.partition_index)
                 partition = self.partitions.get(tp)
-                # Sought, or given up (and perhaps got back), since it was asked for: this answers another question.
+                # Ignore a stale response: the partition was revoked, reassigned or repositioned since the
+                # request.
                 if partition is None or versions.get(partition) != partition.version:
                     continue
-                has_news |= self._take_partition(partition, each)
-        if has_news:
+                has_records |= self._take_partition(partition, each)
+        if has_records:
             self._available()
 
     def _take_partition(
@@ -339,13 +342,13 @@ class Fetcher:
         self, partition: AssignedPartition, answer: FetchResponse.Response.Partition
     ) -> None:
         code = answer.error_code
-        about = f"fetching {partition.topic}-{partition.partition} at {partition.fetch_offset}"
+        about = f"fetching {partition.topic}-{partition.partition} at offset {partition.fetch_offset}"
         if code == codes.OFFSET_OUT_OF_RANGE:
             if partition.read_from is not None:
-                # The nearby replica may only be behind; the leader knows.
+                # The preferred replica may just be lagging, so check with the leader.
                 partition.read_from = None
             elif not partition.buffered:
-                # What was fetched before it is good, and comes first.
+                # Buffered records are still valid, so reset only after they've been returned.
                 self._out_of_range(partition)
             else:
                 self._block(partition)
@@ -354,7 +357,7 @@ class Fetcher:
             partition.read_from = None
             self._block(partition)
             leader = answer.current_leader
-            # The answer may name the new leader (KIP-951).
+            # The response may name the new leader (KIP-951).
             if leader is not None and self._client.cluster.learn_leader(
                 *partition.tp, leader.leader_id, leader.leader_epoch, self._endpoints
             ):
@@ -362,6 +365,6 @@ class Fetcher:
             else:
                 self._client.cluster.stale()
         else:
-            # Somebody may be about to allow it.
+            # Keep retrying, because an operator may fix the cause, such as a missing ACL.
             self._block(partition, codes.REFUSED_AGAIN_S)
             self._failed(for_code(code, about))

@@ -1,7 +1,6 @@
-"""Steps of a rebalance that wait for the application to be in a poll, because until then it works on what it
-was given.
+"""Queues rebalance steps until the application polls, because it may still be processing records.
 
-Place in the flow: the consumer's core adds them for its membership, and gives them to polls one by one.
+The consumer's core adds the steps and passes them to polls one at a time.
 """
 
 from __future__ import annotations
@@ -16,7 +15,7 @@ ASSIGNED = "assigned"
 
 
 class Gate(NamedTuple):
-    """What the application is to be told."""
+    """A rebalance step to pass to the application's listener."""
 
     kind: str
     partitions: List[TopicPartition]
@@ -29,23 +28,23 @@ class Gates:
         self._waiting: Deque[Gate] = deque()
 
     def add(self, kind: str, partitions: Sequence[TopicPartition]) -> Promise[None]:
-        """Done when the application has been told."""
+        """Queue a step. The promise resolves after the listener has run."""
         gate = Gate(kind, list(partitions), self._engine.promise())
         self._waiting.append(gate)
         return gate.passed
 
     def first(self) -> Optional[Gate]:
-        """The same until it has passed: the poll that was given it may have been cancelled."""
+        """Return the next step without removing it, since the poll that handles it may be canceled."""
         return self._waiting[0] if self._waiting else None
 
     def pass_through(self, gate: Gate) -> None:
-        """The application has been told."""
+        """Remove a step after the listener has run."""
         if self._waiting and self._waiting[0].passed is gate.passed:
             self._waiting.popleft()
         gate.passed.resolve(None)
 
     def clear(self) -> None:
-        """Nobody is told any more, and nobody waits for it."""
+        """Drop all steps without running the listener, and resolve their promises."""
         for gate in self._waiting:
             gate.passed.resolve(None)
         self._waiting.clear()

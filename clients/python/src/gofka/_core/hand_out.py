@@ -1,7 +1,7 @@
-"""How records get from what was fetched to the application.
+"""Returns fetched records to the application. This is the base class of the consumer's core.
 
-Place in the flow: the base of the consumer's core. The application's thread calls what is here, without
-a lock: what it reads is written as a whole by the engine's thread, and the reverse.
+The application's thread calls these methods without a lock. That's safe because each thread replaces
+shared values atomically.
 """
 
 from __future__ import annotations
@@ -19,20 +19,19 @@ class HandOut:
     def __init__(self, client: Client, settings: ConsumerSettings) -> None:
         self.client = client
         self.settings = settings
-        #: A poll has something to attend to.
+        #: Set when a poll has more to do than return records: a rebalance step, a commit or an error.
         self.attention = False
-        #: What is read; replaced as a whole by the engine's thread, never changed.
+        #: Assigned partitions. The engine's thread replaces the sequence and never mutates it.
         self.order: Sequence[AssignedPartition] = ()
-        #: Written by the application's thread: the polls it made.
+        #: Number of polls. Written by the application's thread.
         self.polls = 0
         self._turn = 0
 
     def next_ready(self) -> Optional[AssignedPartition]:
-        """A partition with decoded records, in turn; None when nothing is there.
+        """Return the next partition with decoded records, round-robin, or None.
 
-        :raises CorruptBatchError: see :meth:`AssignedPartition.fill`; to be followed by
-            :meth:`ConsumerCore.rewind` on the engine's thread.
-        :raises SerializationError: the same.
+        :raises CorruptBatchError, SerializationError: see :meth:`AssignedPartition.fill`. The caller
+            must then run :meth:`ConsumerCore.rewind` on the engine's thread.
         """
         order, settings = self.order, self.settings
         count = len(order)
@@ -53,13 +52,14 @@ class HandOut:
         return None
 
     def take(self, most: int) -> Dict[TopicPartition, List[ConsumerRecord]]:
-        """Up to so many records; partitions take turns."""
+        """Return at most `most` records, rotating through the partitions."""
         taken: Dict[TopicPartition, List[ConsumerRecord]] = {}
         begins: Dict[AssignedPartition, Tuple[Optional[int], int]] = {}
         try:
             left = self._take(most, taken, begins)
         except BaseException:
-            # Ctrl-C, say. What counts as handed out is committed, and this has reached nobody.
+            # For example Ctrl-C. Restore the positions, or records that were never returned would be
+            # committed.
             for partition, begin in begins.items():
                 partition.give_back(*begin)
             raise
@@ -79,7 +79,7 @@ class HandOut:
                 partition = self.next_ready()
             except GofkaError:
                 if taken:
-                    # These come first; it is raised again when they have been handed out.
+                    # Return the good records first. The next poll raises the error.
                     self.raise_again()
                     break
                 raise
@@ -93,13 +93,13 @@ class HandOut:
         return left
 
     def raise_again(self) -> None:
-        """What could not be decoded is to be tried again by the next poll."""
+        """Make the next poll retry the records that failed to decode."""
         for partition in self.order:
             if partition.is_stuck:
                 partition.unstick()
 
     def has_records(self) -> bool:
-        """There may be something to hand out."""
+        """Return True if there may be records to return."""
         return any(
             (each.chunks or each.has_more) and not each.is_paused and not each.is_stuck
             for each in self.order

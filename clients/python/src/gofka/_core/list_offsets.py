@@ -1,7 +1,4 @@
-"""Asks leaders for offsets: the first, the last, or those of a time (Kafka's ListOffsets).
-
-Place in the flow: the consumer's start positions and its ``*_offsets`` calls, and the admin's.
-"""
+"""Looks up the earliest, latest or timestamp-based offsets from partition leaders (Kafka's ListOffsets)."""
 
 from __future__ import annotations
 
@@ -15,10 +12,10 @@ from . import codes
 from .client import Client
 from .tasks import gather
 
-#: What may stand for a time.
+#: Special timestamp values.
 EARLIEST = -2
 LATEST = -1
-#: The record with the latest time (KIP-734).
+#: The record with the highest timestamp (KIP-734).
 MAX_TIMESTAMP = -3
 
 _VERSIONS = {MAX_TIMESTAMP: 7}
@@ -31,17 +28,17 @@ async def list_offsets(
     read_committed: bool = False,
     found: Optional[Callable[[TopicPartition, OffsetAndTimestamp], None]] = None,
 ) -> Dict[TopicPartition, OffsetAndTimestamp]:
-    """The first offset whose record is not older than the time, in ms since 1970; -1 when there is none.
+    """Return each partition's first offset at or after a timestamp in milliseconds, or -1 if none exists.
 
-    :param found: hears of each at once, also where others are not found in time.
-    :raises GofkaError: some partition's answer did not come within the time; its last error.
+    :param found: called with each result as it arrives, even if other partitions time out.
+    :raises GofkaError: the last error, if any partition has no result within the timeout.
     """
-    asking = _Asking(client, times, client.engine.now + timeout_s, read_committed)
+    asking = _OffsetLookup(client, times, client.engine.now + timeout_s, read_committed)
     asking.found = found
     return await asking.run()
 
 
-class _Asking:
+class _OffsetLookup:
     def __init__(
         self, client: Client, times: Mapping[TopicPartition, int], until: float, committed: bool
     ) -> None:
@@ -66,7 +63,7 @@ class _Asking:
             pause_s = backoff.next()
             if self._engine.now + pause_s >= self._until:
                 raise self._error or ClientTimeoutError(
-                    f"no leader of {', '.join(f'{t}-{p}' for t, p in sorted(unknown)[:5])}"
+                    f"no leader for {', '.join(f'{t}-{p}' for t, p in sorted(unknown)[:5])}"
                 )
             await self._engine.sleep(pause_s)
             await self._refresh({tp.topic for tp in self._left})
@@ -81,7 +78,7 @@ class _Asking:
         try:
             await self._client.cluster.refresh(topics)
         except GofkaError as error:
-            if not codes.may_pass(error, self._client):
+            if not codes.is_retriable(error, self._client):
                 raise
             self._error = error
 
@@ -124,20 +121,20 @@ class _Asking:
                 node_id, request, timeout_s=limit_s, min_version=least
             )
         except GofkaError as error:
-            if not codes.may_pass(error, self._client):
+            if not codes.is_retriable(error, self._client):
                 raise
             self._error = error
             return
         for topic in answer.topics:
-            for told in topic.partitions:
-                self._take(TopicPartition(topic.name, told.partition_index), told)
+            for result in topic.partitions:
+                self._take(TopicPartition(topic.name, result.partition_index), result)
 
-    def _take(self, tp: TopicPartition, told: ListOffsetsResponse.Topic.Partition) -> None:
-        code: int = told.error_code
+    def _take(self, tp: TopicPartition, result: ListOffsetsResponse.Topic.Partition) -> None:
+        code: int = result.error_code
         if code == codes.NONE:
             if self._left.pop(tp, None) is not None:
                 self._found[tp] = OffsetAndTimestamp(
-                    told.offset, told.timestamp, told.leader_epoch
+                    result.offset, result.timestamp, result.leader_epoch
                 )
                 if self.found is not None:
                     self.found(tp, self._found[tp])

@@ -1,4 +1,4 @@
-"""What every generated message has (see ``_protocol/``)."""
+"""Base classes for the generated messages in ``_protocol/``."""
 
 from __future__ import annotations
 
@@ -12,7 +12,7 @@ R = TypeVar("R", bound="Message")
 
 
 class Struct:
-    """A part of a message: fields are attributes, all have defaults."""
+    """A structure within a message. Fields are attributes, and all have defaults."""
 
     __slots__: ClassVar[Tuple[str, ...]] = ()
 
@@ -36,17 +36,17 @@ class Struct:
 
 
 class Message(Struct):
-    """A request, a response or a record.
+    """A request, a response, or a versioned value embedded in one.
 
-    A field that a version lacks may only be set where Kafka says it can be ignored; encoding raises
-    UnsupportedVersionError otherwise, and decoding gives its default. uuids are 16 bytes; ``bytes``
-    fields may be given as any buffer and are decoded as memoryviews of the frame.
+    If a version lacks a field, decoding returns the field's default, and encoding any other value raises
+    UnsupportedVersionError unless Kafka marks the field as ignorable. UUIDs are 16 bytes. ``bytes``
+    fields accept any buffer and decode as memoryviews of the frame.
     """
 
     __slots__ = ()
-    #: -1 for what is no request or response.
+    #: -1 if the message isn't a request or response.
     api_key: ClassVar[int] = -1
-    #: Lowest and highest version known here.
+    #: Lowest and highest supported version.
     versions: ClassVar[Tuple[int, int]] = (0, 0)
     #: First version with compact lengths and tagged fields (KIP-482).
     flexible_from: ClassVar[int] = 1 << 15
@@ -60,20 +60,20 @@ class Message(Struct):
             raise ProtocolError(what) from error
 
     def encode(self, version: int) -> bytes:
-        """The body without its header."""
+        """Return the body, without its header."""
         w = bytearray()
         self.encode_into(w, version)
         return bytes(w)
 
     @classmethod
     def decode(cls: Type[M], data: memoryview, version: int, start: int = 0) -> M:
-        """Raises :class:`gofka.errors.ProtocolError` when `data` is not one of these."""
+        """Decode a message. Raise :class:`gofka.errors.ProtocolError` if `data` is malformed."""
         try:
             message, end = cls.read(data, start, version)
         except (PackError, IndexError, ValueError, OverflowError) as error:
-            raise ProtocolError(f"the bytes are not a {cls.__name__} v{version}: {error}") from error
+            raise ProtocolError(f"invalid {cls.__name__} v{version}: {error}") from error
         if end != len(data):
-            raise ProtocolError(f"{len(data) - end} bytes follow the end of a {cls.__name__} v{version}")
+            raise ProtocolError(f"{cls.__name__} v{version} has {len(data) - end} trailing bytes")
         return message  # type: ignore[no-any-return]
 
 

@@ -1,7 +1,4 @@
-"""What ``auto_offset_reset`` says: where to begin without a committed offset, or where the log has nothing.
-
-Place in the flow: the options are checked here; positions.py asks for what ListOffsets is to look for.
-"""
+"""Parses ``auto_offset_reset``, which applies when there's no committed offset or it's out of range."""
 
 from __future__ import annotations
 
@@ -11,11 +8,11 @@ from typing import Callable, Optional
 from .._errors import ConfigurationError
 from .list_offsets import EARLIEST, LATEST
 
-#: Of the wall clock's ms since 1970, what ListOffsets is to look for.
+#: Maps the current time in milliseconds to the timestamp to send in ListOffsets.
 ResetTo = Callable[[int], int]
 
 _BY_DURATION = "by_duration:"
-#: As Java reads a duration that is not negative (java.time.Duration.parse).
+#: Non-negative durations, as accepted by java.time.Duration.parse.
 _DURATION = re.compile(
     r"P(?=.)(?:(\d+)D)?(?:T(?=.)(?:(\d+)H)?(?:(\d+)M)?(?:(\d+(?:[.,]\d{0,9})?)S)?)?", re.IGNORECASE | re.ASCII
 )
@@ -23,7 +20,7 @@ _SECONDS = (86_400, 3_600, 60, 1)
 
 
 def duration_ms(text: str) -> Optional[int]:
-    """Of an ISO 8601 duration like P1DT2H30M; None: it is none."""
+    """Parse an ISO 8601 duration such as P1DT2H30M. Return None if it's invalid."""
     match = _DURATION.fullmatch(text)
     if match is None:
         return None
@@ -32,9 +29,9 @@ def duration_ms(text: str) -> Optional[int]:
 
 
 def make_reset(policy: str) -> Optional[ResetTo]:
-    """None: nothing is looked for (KIP-1106 for by_duration).
+    """Parse a reset policy, including by_duration (KIP-1106). Return None for "none".
 
-    :raises ConfigurationError: it is no such policy.
+    :raises ConfigurationError: if the policy is unknown.
     """
     if policy == "none":
         return None
@@ -45,7 +42,7 @@ def make_reset(policy: str) -> Optional[ResetTo]:
     ago = duration_ms(policy[len(_BY_DURATION) :]) if policy.startswith(_BY_DURATION) else None
     if ago is None:
         raise ConfigurationError(
-            "auto_offset_reset is to be earliest, latest, none, or by_duration: with an ISO 8601 duration "
+            "auto_offset_reset must be earliest, latest, none, or by_duration: with an ISO 8601 duration "
             f"such as by_duration:PT1H, not {policy!r}"
         )
     past = ago

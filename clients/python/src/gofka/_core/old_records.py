@@ -1,11 +1,9 @@
 """Records in formats 0 and 1, which Kafka wrote before 0.11. Brokers still return them from old segments.
 
-Place in the flow: record_batch.py passes such messages on; partition.py reads them like any other batch.
-
-    offset int64 | size int32 | CRC-32 int32 | magic int8 | attributes int8 | timestamp int64, in format 1
+    offset int64 | size int32 | CRC-32 int32 | magic int8 | attributes int8 | timestamp int64 (format 1)
     key and value: each an int32 length, -1 for null, and the bytes
 
-A compressed message has other messages as its value. Its offset is the one of the last of them.
+A compressed message contains other messages in its value, and has the offset of the last one.
 """
 
 from __future__ import annotations
@@ -23,7 +21,7 @@ from .record_fields import Deserializer, refused
 _start = Struct(">qiIbb")
 _long = Struct(">q")
 _length = Struct(">i")
-#: Offset and size, which the size doesn't include.
+#: The offset and size fields, which the size doesn't include.
 _START_BYTES = 12
 _CHECKED_FROM = 16
 #: Size of a message with neither key nor value.
@@ -48,9 +46,9 @@ def _messages(data: bytes, check_crcs: bool) -> Iterator[_Message]:
         offset, size, crc, magic, attributes = _start.unpack_from(data, at)
         end = at + _START_BYTES + size
         if size < SIZE_MIN or end > len(data) or magic not in (0, 1):
-            raise CorruptBatchError(f"the message at offset {offset} has format {magic} and {size} bytes")
+            raise CorruptBatchError(f"the message at offset {offset} has an invalid format ({magic}) or size ({size} bytes)")
         if check_crcs and crc32(memoryview(data)[at + _CHECKED_FROM : end]) != crc:
-            raise CorruptBatchError(f"the checksum of the message at offset {offset} is wrong")
+            raise CorruptBatchError(f"checksum mismatch in the message at offset {offset}")
         at += _start.size
         timestamp = _NO_TIMESTAMP
         if magic == 1:
@@ -59,7 +57,7 @@ def _messages(data: bytes, check_crcs: bool) -> Iterator[_Message]:
         key, at = _bytes(data, at, end)
         value, at = _bytes(data, at, end)
         if at != end:
-            raise CorruptBatchError(f"the message at offset {offset} has {end - at} bytes too many")
+            raise CorruptBatchError(f"the message at offset {offset} has {end - at} trailing bytes")
         yield _Message(offset, magic, attributes, timestamp, key, value)
 
 
@@ -69,12 +67,12 @@ def _bytes(data: bytes, at: int, end: int) -> Tuple[Optional[bytes], int]:
     if length == -1:
         return None, at
     if length < 0 or length > end - at:
-        raise CorruptBatchError(f"a key or value of {length} bytes doesn't fit into its message")
+        raise CorruptBatchError(f"a key or value of {length} bytes doesn't fit in its message")
     return data[at : at + length], at + length
 
 
 class OldBatch:
-    """Either one compressed message, or all plain messages up to the next one that isn't."""
+    """One compressed message, or a run of uncompressed messages."""
 
     __slots__ = ("base_offset", "last_offset", "size", "_data", "_check_crcs")
 
@@ -91,7 +89,7 @@ class OldBatch:
         self._check_crcs = check_crcs
 
     def control_type(self) -> int:
-        """For transaction markers, which these formats don't have."""
+        """Return -1: these formats have no transaction markers."""
         return -1
 
     def records(
@@ -103,7 +101,7 @@ class OldBatch:
         value_deserializer: Deserializer = None,
         limit: int = 1 << 30,
     ) -> List[ConsumerRecord]:
-        """All records from that offset on. See :meth:`Batch.records`."""
+        """Decode the records starting at `from_offset`. See :meth:`Batch.records`."""
         found = []
         try:
             for message in self._unpacked(limit):
@@ -132,8 +130,8 @@ class OldBatch:
 def _inner(outer: _Message, data: bytes, check_crcs: bool) -> Iterator[_Message]:
     messages = list(_messages(data, check_crcs))
     if not messages or any(each.magic != outer.magic or each.attributes & _CODEC_MASK for each in messages):
-        raise CorruptBatchError(f"the compressed message at offset {outer.offset} contains no plain messages")
-    # Format 1 counts offsets from the start of the set, format 0 doesn't.
+        raise CorruptBatchError(f"the compressed message at offset {outer.offset} has missing or invalid inner messages")
+    # Inner offsets are relative in format 1 and absolute in format 0.
     base = outer.offset - messages[-1].offset if outer.magic == 1 else 0
     has_append_time = outer.magic == 1 and outer.attributes & _APPEND_TIME
     for each in messages:
@@ -153,9 +151,9 @@ def _deserialized(
 
 
 def old_batch(view: memoryview, check_crcs: bool) -> Optional[OldBatch]:
-    """The batch at the start of these bytes; None if they end before its first message does.
+    """Return the batch at the start of `view`, or None if its first message is incomplete.
 
-    :raises CorruptBatchError: a message's size is impossible.
+    :raises CorruptBatchError: if a message has an invalid size.
     """
     end, last_offset = 0, -1
     while end + _start.size <= len(view):
@@ -164,7 +162,7 @@ def old_batch(view: memoryview, check_crcs: bool) -> Optional[OldBatch]:
         if magic not in (0, 1) or (is_compressed and end):
             break
         if size < SIZE_MIN:
-            raise CorruptBatchError(f"the message at offset {offset} is {size} bytes long")
+            raise CorruptBatchError(f"the message at offset {offset} is too short ({size} bytes)")
         if end + _START_BYTES + size > len(view):
             break
         end += _START_BYTES + size

@@ -1,10 +1,9 @@
-"""One partition that a consumer reads: where it stands, what has been fetched of it and not yet handed out.
+"""A consumer's state for one partition: its position and its prefetched data.
 
-Place in the flow: the fetcher puts raw chunks in at one end, the application's thread takes decoded
-records out at the other. Nothing is decoded before it is asked for.
+The fetcher appends raw chunks, and the application's thread decodes them on demand.
 
-Two threads meet here without a lock: ``chunks`` is a deque, each counter has one writer, and whatever
-else the engine's thread changes (seeks, pauses) it changes while the application waits for it.
+The two threads share this state without a lock. ``chunks`` is a deque, each counter has a single writer,
+and the engine's thread makes other changes (seeks, pauses) only while the application is waiting for it.
 """
 
 from __future__ import annotations
@@ -26,7 +25,7 @@ Deserializer = Optional[Callable[[bytes], Any]]
 Aborted = Sequence[Tuple[int, int]]
 
 _BATCH_START = struct.Struct(">qii7xi")
-#: In formats 0 and 1.
+#: Offset and size in formats 0 and 1.
 _MESSAGE_START = struct.Struct(">qi")
 _MAGIC_AT = 16
 _OVERHEAD = 12
@@ -35,19 +34,19 @@ _ABORT = 0
 
 
 class Chunk(NamedTuple):
-    """What one fetch brought of a partition: whole batches."""
+    """The complete batches that one fetch returned for a partition."""
 
     data: memoryview
     next_offset: int
-    #: Of the leader that wrote the last of them.
+    #: Leader epoch of the last batch.
     epoch: int
     aborted: Aborted
 
 
 def whole_batches(data: memoryview, fetch_offset: int) -> Tuple[memoryview, int, int]:
-    """The complete batches at the start of the data, the offset after them, and the leader epoch of the last one.
+    """Return the complete batches in `data`, the offset after them, and the last one's leader epoch.
 
-    :raises CorruptBatchError: these are no batches.
+    :raises CorruptBatchError: if a batch header is invalid.
     """
     at, size, next_offset, epoch = 0, len(data), fetch_offset, -1
     while size - at > _MAGIC_AT:
@@ -61,7 +60,7 @@ def whole_batches(data: memoryview, fetch_offset: int) -> Tuple[memoryview, int,
             last_offset, length = _MESSAGE_START.unpack_from(data, at)
             epoch_of_batch, length_min = -1, SIZE_MIN
         if length < length_min or magic > 2:
-            raise CorruptBatchError(f"the batch after offset {next_offset - 1} has format {magic} and {length} bytes")
+            raise CorruptBatchError(f"the batch after offset {next_offset - 1} has an invalid format ({magic}) or size ({length} bytes)")
         if length + _OVERHEAD > size - at:
             break
         at += length + _OVERHEAD
@@ -71,7 +70,7 @@ def whole_batches(data: memoryview, fetch_offset: int) -> Tuple[memoryview, int,
 
 
 class AssignedPartition:
-    """While it is owned without a break this is one object: whoever holds an older one has lost it."""
+    """One period of ownership of a partition. Reassigning the partition creates a new object."""
 
     __slots__ = (
         "tp",
@@ -110,43 +109,43 @@ class AssignedPartition:
     def __init__(self, tp: TopicPartition) -> None:
         self.tp = tp
         self.topic, self.partition = tp
-        #: Of the next record to hand out; None: not known yet.
+        #: Offset of the next record to return, or None if it isn't known yet.
         self.position: Optional[int] = None
-        #: Of the leader when the record before the position was written.
+        #: Leader epoch of the record before the position.
         self.epoch = -1
-        #: The same of the fetch offset.
+        #: Leader epoch of the record before the fetch offset.
         self.fetch_epoch = -1
-        #: Of the last leader that it was read from, or that has the position for sure.
+        #: Epoch of the last leader that was read from or that confirmed the position.
         self.leader_epoch = -1
-        #: What was last committed by this consumer, so that nothing is committed twice for nothing.
+        #: Last offset that this consumer committed, used to skip redundant commits.
         self.committed: Optional[int] = None
         self.is_paused = False
         self.is_held = True
-        #: Counts the seeks: what was asked for before is of no interest.
+        #: Incremented on each seek, to detect responses to earlier requests.
         self.version = 0
         self.chunks: Deque[Chunk] = deque()
         self.bytes_in = 0
         self.bytes_out = 0
-        #: Where to fetch from next; None: not known yet.
+        #: Next offset to fetch, or None if it isn't known yet.
         self.fetch_offset: Optional[int] = None
-        #: What to look for: EARLIEST, LATEST, or a time in ms since 1970; None: nothing.
+        #: Pending offset lookup: EARLIEST, LATEST, a timestamp in milliseconds, or None.
         self.reset: Optional[int] = None
         self.wants_committed = False
         self.high_watermark: Optional[int] = None
         self.last_stable_offset: Optional[int] = None
         self.log_start_offset: Optional[int] = None
-        #: Not fetched before that time.
+        #: Don't fetch before this time.
         self.blocked_until = 0.0
-        #: A replica that is nearer than the leader (KIP-392).
+        #: Preferred read replica (KIP-392).
         self.read_from: Optional[int] = None
         self.read_from_until = 0.0
-        #: Decoded, from ``ready_at`` on not handed out.
+        #: Decoded records. Those from index ``ready_at`` haven't been returned yet.
         self.ready: List[ConsumerRecord] = []
         self.ready_at = 0
         self._ready_next = 0
         self._forget_chunk()
         self._error: Optional[SerializationError] = None
-        #: Something has been raised; nothing is handed out before :meth:`rewind` or :meth:`seek`.
+        #: Set after a decoding error. No records are returned until :meth:`rewind` or :meth:`seek`.
         self.is_stuck = False
 
     def _forget_chunk(self) -> None:
@@ -154,10 +153,10 @@ class AssignedPartition:
         self._aborted: List[Tuple[int, int]] = []
         self._aborting: Set[int] = set()
 
-    # ------------------------------------------------------------ the engine's thread
+    # Called on the engine's thread.
 
     def seek(self, offset: Optional[int], reset: Optional[int] = None) -> None:
-        """Goes on from this offset, or from the one that ``reset`` looks for."""
+        """Move to this offset, or to the result of the ``reset`` lookup."""
         self.version += 1
         self.position = self.fetch_offset = offset
         self.epoch = self.fetch_epoch = -1
@@ -166,7 +165,7 @@ class AssignedPartition:
         self._drop()
 
     def rewind(self) -> None:
-        """All that is not handed out is fetched anew, from the position."""
+        """Drop buffered data and refetch from the position."""
         self.version += 1
         self.fetch_offset, self.fetch_epoch = self.position, self.epoch
         self._drop()
@@ -191,23 +190,24 @@ class AssignedPartition:
 
     @property
     def has_more(self) -> bool:
-        """Decoded records that are not handed out."""
+        """True if there are decoded records left to return."""
         return self.ready_at < len(self.ready)
 
     def lag(self, read_committed: bool) -> Optional[int]:
-        """Records behind the position, as of the last fetch; None before there was one."""
+        """Return the number of offsets after the position as of the last fetch, or None before the first."""
         end = self.last_stable_offset if read_committed else self.high_watermark
         if end is None or self.position is None:
             return None
         return max(0, end - self.position)
 
-    # ------------------------------------------------------------ the application's thread
+    # Called on the application's thread.
 
     def fill(self, key: Deserializer, value: Deserializer, filters: bool, check_crcs: bool) -> bool:
-        """Decode the next batch that has records; False when all that was fetched is handed out.
+        """Decode the next batch that has records. Return False if no fetched data is left.
 
-        :raises CorruptBatchError: the batch at the position is damaged; :meth:`rewind` fetches it anew.
-        :raises SerializationError: the record at the position; seek behind it to go on.
+        :raises CorruptBatchError: if the batch at the position is corrupt. :meth:`rewind` refetches it.
+        :raises SerializationError: if the record at the position can't be deserialized. Seek past it to
+            continue.
         """
         while self.ready_at >= len(self.ready):
             if self.is_stuck:
@@ -231,7 +231,7 @@ class AssignedPartition:
                     self._decode(batch, key, value)
                 else:
                     self.position = max(self.position or 0, batch.last_offset + 1)
-            except BaseException:  # Ctrl-C too, after which nobody would go on where this has ended.
+            except BaseException:  # Includes Ctrl-C, which leaves the iterator in an unknown state.
                 self.ready = []
                 self.ready_at = 0
                 self.is_stuck = True
@@ -250,7 +250,7 @@ class AssignedPartition:
         self._forget_chunk()
 
     def _is_skipped(self, batch: Union[Batch, OldBatch], filters: bool) -> bool:
-        """Markers are nobody's business, and what was aborted is so for who reads what is committed."""
+        """Return True for control batches, and for aborted batches when reading committed records."""
         if filters:
             aborted = self._aborted
             while aborted and aborted[-1][1] <= batch.last_offset:
@@ -278,7 +278,7 @@ class AssignedPartition:
     def _decode_one_by_one(
         self, batch: Union[Batch, OldBatch], key: Deserializer, value: Deserializer
     ) -> None:
-        """A deserializer has raised: what stands before that record is handed out first."""
+        """Decode up to the record whose deserializer fails, so that the earlier ones are returned first."""
         for record in batch.records(self.topic, self.partition, self.position or 0, None, None):
             try:
                 done = record._replace(
@@ -295,19 +295,19 @@ class AssignedPartition:
             self.ready.append(done)
 
     def unstick(self) -> None:
-        """What was raised is raised again: a record's at once, a damaged batch's when it is reread."""
+        """Reread the current chunk on the next :meth:`fill`, which raises the error again."""
         self._forget_chunk()
         self.is_stuck = False
 
     def give_back(self, position: Optional[int], epoch: int) -> None:
-        """Nobody has got what was taken from there on; :meth:`rewind` is to follow."""
+        """Restore the position after records failed to reach the application. Call :meth:`rewind` next."""
         self.position, self.epoch = position, epoch
         self.ready = []
         self.ready_at = 0
         self.is_stuck = True
 
     def take(self, most: int) -> List[ConsumerRecord]:
-        """Up to so many of what :meth:`fill` has decoded."""
+        """Return at most `most` of the records that :meth:`fill` decoded."""
         begin = self.ready_at
         taken = self.ready[begin : begin + most] if begin or most < len(self.ready) else self.ready
         self.ready_at = begin + len(taken)

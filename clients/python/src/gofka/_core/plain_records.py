@@ -1,13 +1,12 @@
-"""The records of a batch by columns, many at a time, where they are plain, as nearly all are.
+"""Fast path that decodes a batch of plain records column by column. Nearly all batches qualify.
 
-Place in the flow: record_batch.py tries this first. What is not plain, or not right, it reads field by field,
-and says what is wrong with it.
+record_batch.py tries this first. It decodes other batches field by field, which also reports any
+corruption.
 
-Plain are offsets without gaps, no headers, values of up to 8 KiB that are not null, keys shorter than 64
-bytes, and times that start at the batch's and end within 8 s of it. Then the length of a record and the first
-byte of its key's length tell where everything in it stands, and a `struct` made for that shape reads it in one
-call; whether it was what it seemed is looked at column by column afterwards. Where all records have one shape,
-their columns are slices with a step.
+Plain records have consecutive offsets, no headers, non-null values of up to 8 KiB, keys shorter than 64
+bytes, and timestamps at most 8 seconds after the batch's. A record's length and the first byte of its
+key length then determine its layout, so a cached `struct` reads it in one call. The columns are
+validated afterward. If all records have the same layout, the columns are just strided slices.
 """
 
 from __future__ import annotations
@@ -17,19 +16,19 @@ from typing import Any, Callable, Dict, List, NamedTuple, Optional, Sequence, Tu
 
 Unpack = Callable[[Any, int], Tuple[Any, ...]]
 
-#: A varint of at most two bytes holds less, when it is not negative.
+#: Exclusive upper bound of a non-negative varint of at most two bytes.
 _MOST = 8192
 _SHAPES_MAX = 4096
-#: How `struct` calls an unsigned integer of so many bytes.
+#: `struct` format codes for unsigned integers, by size in bytes.
 _CODES = {1: "B", 2: "H", 3: "HB"}
-#: How long a key is whose length is written so; 1 is that of null.
+#: Key size by encoded length byte. 1 encodes null.
 _KEYS = {1: 0, **{2 * size: size for size in range(64)}}
-#: Offsets below have one byte, two, three.
+#: Offset ranges whose varints take one, two and three bytes.
 _OFFSET_STEPS = ((0, 64, 1), (64, _MOST, 2), (_MOST, 1 << 20, 3))
 
 
 class Columns(NamedTuple):
-    """Times are behind the batch's."""
+    """Decoded fields. Times are relative to the batch's base timestamp."""
 
     times: List[int]
     keys: List[Optional[bytes]]
@@ -41,12 +40,12 @@ class _NotPlain(Exception):
 
 
 class _Shapes(Dict[int, Unpack]):
-    """What reads a record, by its length as it is written, and the first byte of its key's."""
+    """Cache of record unpackers, keyed by the encoded record length and the first byte of the key length."""
 
     def __init__(self, time_width: int, offset_width: int) -> None:
         super().__init__()
         self._begin = f"<x{_CODES[time_width]}{_CODES[offset_width]}B"
-        #: Attributes, time, offset, lengths of one byte, and no headers.
+        #: Fixed overhead: attributes, time, offset, two one-byte lengths, and the header count.
         self._beside = 1 + time_width + offset_width + 1 + 1 + 1
 
     def __missing__(self, code: int) -> Unpack:
@@ -71,12 +70,12 @@ class _Shapes(Dict[int, Unpack]):
 
 
 _shapes = {(time, offset): _Shapes(time, offset) for time in (1, 2) for offset in (1, 2, 3)}
-#: Varints of up to two bytes as `struct` reads them, and back. Made when first needed.
+#: Tables between numbers and their varints of up to two bytes, as `struct` reads them. Built lazily.
 _written: Tuple[int, ...] = ()
 _read: Dict[int, int] = {}
-#: Their first bytes, and their second, where there is one.
+#: First and second bytes of those varints.
 _offsets: List[bytes] = []
-#: What the first byte of a number that is not negative may be, alone and with another behind; and the second.
+#: Valid bytes of a non-negative varint: a single byte, the first of two, and the second of two.
 _EVEN = bytes(range(0, 128, 2))
 _EVEN_WITH_MORE = bytes(range(128, 256, 2))
 _LAST = bytes(range(1, 128))
@@ -92,7 +91,7 @@ def _make_tables() -> None:
 
 
 def columns(data: memoryview, count: int) -> Optional[Columns]:
-    """Of that many records, which are all that `data` has; None when they are not plain."""
+    """Decode exactly `count` records that fill `data`. Return None if they aren't plain."""
     if not _written:
         _make_tables()
     found = Columns([], [], [])
@@ -115,9 +114,9 @@ def columns(data: memoryview, count: int) -> Optional[Columns]:
 def _add_alike(
     found: Columns, data: bytes, p: int, first: int, end: int, offset_width: int
 ) -> Optional[int]:
-    """Records that have all the shape of the first, and where they end; None if they do not.
+    """Decode records that all have the first one's layout and return their end, or None if they differ.
 
-    :raises IndexError: there is not one.
+    :raises IndexError: if the first record is incomplete.
     """
     size, head = data[p], 1
     if size > 127:
@@ -137,7 +136,7 @@ def _add_alike(
     last = p + step - 1
     if min(key_size, value_size) < 0 or value_at + value_width + value_size != last or stop > len(data):
         return None
-    # All bytes that tell lengths are those of the first.
+    # Every length byte must match the first record's.
     for at in {p, p + head - 1, key_at, value_at, value_at + value_width - 1, last}:
         if data[at:stop:step] != data[at : at + 1] * count:
             return None
@@ -165,7 +164,7 @@ def _add_alike(
 
 
 def _offset_bytes(first: int, end: int, place: int, width: int) -> bytes:
-    """Of each offset the byte at that place of its varint."""
+    """Return byte number `place` of each offset's varint."""
     if width < 3:
         return _offsets[place][first:end]
     shift, more = 7 * place, 128 if place < width - 1 else 0
@@ -175,9 +174,9 @@ def _offset_bytes(first: int, end: int, place: int, width: int) -> bytes:
 def _various(
     data: bytes, p: int, count: int, offset_width: int
 ) -> Tuple[List[Tuple[Any, ...]], int]:
-    """The fields of each record."""
+    """Unpack records with differing layouts, and return their fields and their end."""
     short, long = _shapes[1, offset_width], _shapes[2, offset_width]
-    # Where the key's length is, if the time has one byte.
+    # Position of the key length if the time takes one byte.
     key_at = 2 + offset_width
     rows: List[Tuple[Any, ...]] = []
     add = rows.append
@@ -197,9 +196,7 @@ def _various(
 
 
 def _add(found: Columns, fields: Sequence[Sequence[Any]], first: int, end: int) -> None:
-    """:raises _NotPlain: they are not.
-    :raises KeyError: the same.
-    """
+    """Validate the fields and append them. Raise _NotPlain or KeyError if the records aren't plain."""
     times, key_sizes, keys, value_sizes, values, headers = (fields[0], *fields[-5:])
     count, read = end - first, _read
     if any(headers) or not _are_offsets(fields[1:-5], first, end):
@@ -210,7 +207,7 @@ def _add(found: Columns, fields: Sequence[Sequence[Any]], first: int, end: int) 
     if without == count:
         found.keys.extend([None] * count)
     else:
-        # What the first has was taken for all that seemed alike.
+        # Check the key lengths that the cached layouts assumed.
         if [_KEYS[size] for size in key_sizes] != list(map(len, keys)):
             raise _NotPlain
         found.keys.extend([None if size == 1 else key for size, key in zip(key_sizes, keys)])

@@ -1,7 +1,7 @@
-"""What the core asks of a shell, and what a shell tells the core. The core has no other door.
+"""The only interfaces between the core and a shell.
 
-A shell calls the core from one thread only (its own thread, or the event loop's), and runs
-:meth:`Engine.run` after whatever it told.
+A shell calls the core from a single thread (its own or the event loop's), and then calls
+:meth:`Engine.run`.
 """
 
 from __future__ import annotations
@@ -18,31 +18,31 @@ class Address(NamedTuple):
     port: int
 
     def __str__(self) -> str:
-        """As `bootstrap_servers` takes it: an IPv6 address is in brackets."""
+        """Format as in `bootstrap_servers`, with brackets around an IPv6 address."""
         return f"[{self.host}]:{self.port}" if ":" in self.host else f"{self.host}:{self.port}"
 
 
 class Listener(Protocol):
-    """The core's end of a connection: what a shell calls."""
+    """The core's end of a connection, called by the shell."""
 
     def on_open(self) -> None: ...
 
     def on_data(self, data: bytes) -> None: ...
 
     def on_closed(self, error: Optional[BaseException]) -> None:
-        """Once, the last call; `error` is None when the peer closed in order."""
+        """Called once, last. `error` is None if the peer closed the connection cleanly."""
 
 
 class Link(Protocol):
-    """The shell's end of a connection: what the core calls."""
+    """The shell's end of a connection, called by the core."""
 
     def write(
         self, data: Union[bytes, bytearray], on_written: Optional[Callable[[], None]] = None
     ) -> None:
-        """Queue bytes, from a turn of the engine only. `on_written`: the kernel has all of them."""
+        """Queue bytes, and call `on_written` once the kernel has them all. Call only during an engine turn."""
 
     def close(self) -> None:
-        """Drop it; `on_closed` is not called any more."""
+        """Close the connection without calling `on_closed`."""
 
 
 class Ports(Protocol):
@@ -52,13 +52,13 @@ class Ports(Protocol):
     def engine(self) -> Engine: ...
 
     def connect(self, address: Address, listener: Listener, tls: Optional[Any]) -> Link:
-        """Start connecting; `tls` is an ``ssl.SSLContext``. The answer comes by the listener."""
+        """Start connecting and report the result to the listener. `tls` is an ``ssl.SSLContext``."""
         ...
 
     def wall_ms(self) -> int:
-        """The wall clock: ms since 1970."""
+        """Return the wall-clock time in milliseconds since the Unix epoch."""
         ...
 
     def offload(self, work: Callable[[], T]) -> Promise[T]:
-        """Run blocking work elsewhere (a token callback, a name look-up)."""
+        """Run blocking work, such as a token callback or a DNS lookup, on another thread."""
         ...

@@ -1,8 +1,7 @@
-"""Where a consumer begins in the partitions it gets: at what the group has committed, else where
-``auto_offset_reset`` says; and where it goes on when the log has nothing at its position.
+"""Finds the position of new partitions, and resets positions that are out of range.
 
-Place in the flow: the consumer's core tells it of partitions without a position; the fetcher goes on when
-they have one.
+A partition starts at the group's committed offset, or else where ``auto_offset_reset`` says. The fetcher
+skips it until it has a position.
 """
 
 from __future__ import annotations
@@ -14,7 +13,7 @@ from .._log import get_logger
 from ..errors import OffsetOutOfRangeError
 from ..records import OffsetAndTimestamp, TopicPartition
 from .client import Client
-from .codes import REFUSED_AGAIN_S, may_pass
+from .codes import REFUSED_AGAIN_S, is_retriable
 from .group.offsets import GroupOffsets
 from .list_offsets import list_offsets
 from .offset_reset import ResetTo
@@ -24,12 +23,12 @@ from .tasks import Signal, Task
 log = get_logger("gofka.consumer")
 
 _ROUND_S = 30.0
-#: Then it is looked whether others are wanted by now, that have one.
+#: Timeout for a lookup of leaderless partitions, so that it doesn't delay newly assigned ones.
 _LEADER_WITHIN_S = 2.0
 
 
 class Positions:
-    """``found`` hears that some have a position now; ``failed`` of what no retry mends."""
+    """Calls ``found`` when partitions get a position, and ``failed`` for non-retriable errors."""
 
     def __init__(
         self,
@@ -55,14 +54,14 @@ class Positions:
         self._main.cancel()
 
     def want(self, partitions: List[AssignedPartition]) -> None:
-        """Look up where to begin in these; those that have a position keep it."""
+        """Look up the starting position of each partition that doesn't have one."""
         for each in partitions:
             if each.position is None and each.reset is None:
                 each.wants_committed = True
         self._wanted.set()
 
     def reset(self, partition: AssignedPartition) -> None:
-        """The log has nothing at its position."""
+        """Handle a position that is out of range."""
         at = partition.position
         if self._reset_to is None:
             partition.fetch_offset = None
@@ -74,15 +73,17 @@ class Positions:
         self._wanted.set()
 
     def truncated(self, partition: AssignedPartition, end: int) -> None:
-        """The log was written anew from an offset before the position on; -1: nobody knows from where."""
+        """Handle a log that was truncated at `end`, before the position. -1 means that the offset is
+        unknown.
+        """
         about = f"{partition.topic}-{partition.partition} at {partition.position}"
         if self._reset_to is None:
             partition.fetch_offset = None
-            self._failed(LogTruncationError(f"{about}, and the log ends at {end}"))
+            self._failed(LogTruncationError(f"{about}, but the log was truncated to {end}"))
         elif end < 0:
             self.reset(partition)
         else:
-            log.warning("%s was truncated: going on at %d", about, end)
+            log.warning("%s: the log was truncated, resuming at offset %d", about, end)
             partition.seek(end)
             self._found()
 
@@ -100,7 +101,7 @@ class Positions:
                 await self._look_up(open_ones)
                 backoff.reset()
             except GofkaError as error:
-                if not may_pass(error, self._client):
+                if not is_retriable(error, self._client):
                     self._failed(error)
                     await self._wanted.wait(REFUSED_AGAIN_S)
                 else:
@@ -150,18 +151,18 @@ class Positions:
         wanted: Dict[TopicPartition, AssignedPartition],
         versions: Dict[AssignedPartition, int],
     ) -> None:
-        """Those without a leader keep nobody waiting: they are asked for when the others are known."""
+        """Look up reset offsets. Leaderless partitions go last so that they don't delay the rest."""
         leader = self._client.cluster.leader
         led = [tp for tp in wanted if leader(*tp) is not None]
         times = {tp: each.reset for tp, each in wanted.items() if each.reset is not None and (not led or tp in led)}
 
-        def found(tp: TopicPartition, told: OffsetAndTimestamp) -> None:
+        def found(tp: TopicPartition, result: OffsetAndTimestamp) -> None:
             each = wanted[tp]
             if self._is_still(each, versions[each]):
-                if told.offset >= 0:
-                    each.seek(told.offset)
+                if result.offset >= 0:
+                    each.seek(result.offset)
                 else:
-                    # Nothing is as young as that; what comes will be.
+                    # No record is that recent, so start at the end.
                     each.reset = LATEST
                 self._found()
 

@@ -1,7 +1,4 @@
-"""What both producers are made of, beside their shells.
-
-Place in the flow: producer.py and aio/producer.py make one each, and append through it.
-"""
+"""State and logic shared by the blocking and asyncio producers."""
 
 from __future__ import annotations
 
@@ -27,9 +24,9 @@ from .transactions import Transactions
 
 log = get_logger("gofka")
 
-#: A topic that nothing was sent to for so long is not asked for any more (Java's metadata.max.idle.ms).
+#: Stop refreshing a topic's metadata after this long without a send (Java's metadata.max.idle.ms).
 TOPIC_IDLE_S = 300.0
-#: Beyond it the coordinator ends the transaction by itself, after transaction_timeout_ms.
+#: Timeout for the abort on close. If it fails, the coordinator aborts after transaction_timeout_ms.
 _ABORT_WITHIN_S = 5.0
 _STAMP_MAX = 1 << 62
 
@@ -37,7 +34,7 @@ Headers = Union[Sequence[Header], Mapping[str, Optional[bytes]], None]
 
 
 class ProducerCore:
-    """See the module's text."""
+    """Owns a producer's client, accumulator, sender and transaction state."""
 
     def __init__(self, ports: Any, options: Mapping[str, Any], wake: Callable[[], None]) -> None:
         self.config = ProducerConfig(options)
@@ -65,38 +62,38 @@ class ProducerCore:
             try:
                 return given.encode()
             except UnicodeEncodeError as error:
-                raise SerializationError(f"the {what} is no text that UTF-8 has: {error}") from error
+                raise SerializationError(f"the {what} cannot be encoded as UTF-8: {error}") from error
         kind = type(given).__name__
-        raise SerializationError(f"the {what} is {kind}, and not bytes; set {what}_serializer")
+        raise SerializationError(f"the {what} must be bytes, not {kind}; set {what}_serializer")
 
     def headers_of(self, headers: Headers) -> Optional[List[Header]]:
-        """None if there are none.
+        """Validate headers and return them as a list, or None if it's empty.
 
-        :raises SerializationError: one can't be sent.
+        :raises SerializationError: if a header is invalid.
         """
         if not isinstance(headers, (Mapping, Iterable)) or isinstance(headers, (str, bytes)):
-            # Clients differ in the order of `send`'s arguments.
-            raise SerializationError(f"headers must be pairs of name and bytes, not {headers!r}; name the argument you mean")
+            # Probably a positional argument: other clients order the arguments of `send` differently.
+            raise SerializationError(f"headers must be pairs of name and bytes, not {headers!r}; try passing arguments by keyword")
         pairs = list(headers.items() if isinstance(headers, Mapping) else headers)
         for pair in pairs:
             legal = isinstance(pair, tuple) and len(pair) == 2 and isinstance(pair[0], str)
             if not legal or not (pair[1] is None or isinstance(pair[1], (bytes, bytearray))):
-                raise SerializationError(f"a header is a text and bytes or None, not {pair!r}")
+                raise SerializationError(f"a header must be a pair of str and bytes or None, not {pair!r}")
             try:
                 pair[0].encode()
             except UnicodeEncodeError as error:
-                raise SerializationError(f"the header's name is no text that UTF-8 has: {error}") from error
+                raise SerializationError(f"the header's name cannot be encoded as UTF-8: {error}") from error
         return pairs or None
 
     @staticmethod
     def stamp_of(given: Any) -> int:
-        """Looked at before the record is in a batch with others."""
+        """Validate a timestamp up front, so that a bad one can't fail a whole batch."""
         try:
             stamp = index(given)
         except TypeError:
             stamp = _STAMP_MAX
         if abs(stamp) >= _STAMP_MAX:
-            raise SerializationError(f"timestamp_ms is to be a whole number of ms since 1970, not {given!r}")
+            raise SerializationError(f"timestamp_ms must be an integer number of milliseconds since the Unix epoch, not {given!r}")
         return stamp
 
     def check_size(
@@ -105,7 +102,7 @@ class ProducerCore:
         size = record_bytes_max(key, value, headers)
         limit = min(self.config.request_bytes_max, self.config.memory)
         if size > limit:
-            raise RecordTooLargeError(f"a record of {size} bytes, and the limit is {limit}")
+            raise RecordTooLargeError(f"the record is {size} bytes, but the limit is {limit}")
 
     def pick(self, info: TopicInfo, key: Optional[bytes], partition: Optional[int]) -> int:
         if partition is None:
@@ -114,11 +111,11 @@ class ProducerCore:
             chosen = partition
         if chosen not in info.partitions:
             count = len(info.partitions)
-            raise IllegalStateError(f"{info.name} has {count} partitions, and no {chosen!r}")
+            raise IllegalStateError(f"topic {info.name} has {count} partitions; partition {chosen!r} does not exist")
         return chosen
 
     async def close(self, timeout_s: Optional[float]) -> None:
-        """Deliver what waits, as long as `timeout_s` allows, then end."""
+        """Deliver queued records for up to `timeout_s`, then close."""
         self.sender.closing = True
         if self.transactions is not None and self.transactions.state != "ready":
             self.sender.drop_queued()
@@ -137,12 +134,12 @@ class ProducerCore:
 
     async def _end(self) -> None:
         if self.transactions is not None:
-            # Readers of what is committed would wait for its end.
+            # An open transaction would block read_committed consumers.
             aborting = self.client.engine.spawn(self.transactions.abort_if_open(), "last abort")
             try:
-                await self.client.engine.within(_ABORT_WITHIN_S, aborting, "the end of the transaction")
+                await self.client.engine.within(_ABORT_WITHIN_S, aborting, "aborting the transaction")
             except GofkaError as error:
-                log.warning("aborting what was open when the producer was closed: %s", error)
+                log.warning("failed to abort the open transaction while closing the producer: %s", error)
             finally:
                 aborting.cancel()
         await self.sender.flush()

@@ -1,4 +1,4 @@
-"""The producer's options, as kafka-python names them, and how they are checked against each other."""
+"""Producer options and their validation. Names match kafka-python's."""
 
 from __future__ import annotations
 
@@ -7,11 +7,11 @@ from typing import Any, Callable, Mapping, Optional, Union
 from .._codecs import codec_number, compress
 from .._errors import ConfigurationError
 from ..partitioners import make_partitioner
-from .options import Common, CommonOptions, Given
+from .options import Common, CommonOptions, OptionReader
 
 Serializer = Callable[[Any], Optional[bytes]]
 
-#: What a request has beside the records of its batches.
+#: Bytes reserved for the parts of a request other than its batches.
 REQUEST_OVERHEAD = 1024
 
 
@@ -37,54 +37,54 @@ class ProducerOptions(CommonOptions, total=False):
 
 
 class ProducerConfig:
-    """The options, checked. Times are seconds."""
+    """Validated producer options. Times are in seconds."""
 
     def __init__(self, options: Mapping[str, Any]) -> None:
-        given = Given(options)
-        self.common = Common(given)
-        self.transactional_id = given.text("transactional_id")
-        acks = given.any("acks", "all")
+        reader = OptionReader(options)
+        self.common = Common(reader)
+        self.transactional_id = reader.text("transactional_id")
+        acks = reader.any("acks", "all")
         if acks not in (0, 1, -1, "all", "0", "1", "-1") or isinstance(acks, bool):
-            raise ConfigurationError(f'acks is to be 0, 1 or "all", not {acks!r}')
+            raise ConfigurationError(f'acks must be 0, 1 or "all", not {acks!r}')
         self.acks = -1 if acks == "all" else int(acks)
-        wants = given.any("enable_idempotence", None)
+        wants = reader.any("enable_idempotence", None)
         if wants not in (None, True, False):
-            raise ConfigurationError(f"enable_idempotence is to be True or False, not {wants!r}")
-        self.retries = given.integer("retries", 2**31 - 1)
-        self.in_flight_max = given.integer("max_in_flight_requests_per_connection", 5, 1)
+            raise ConfigurationError(f"enable_idempotence must be True or False, not {wants!r}")
+        self.retries = reader.integer("retries", 2**31 - 1)
+        self.in_flight_max = reader.integer("max_in_flight_requests_per_connection", 5, 1)
         self.idempotent = self._idempotence(wants)
-        compression = given.text("compression_type")
+        compression = reader.text("compression_type")
         try:
             self.codec = codec_number(compression)
         except ValueError as error:
             raise ConfigurationError(str(error)) from error
-        level = given.any("compression_level", None)
+        level = reader.any("compression_level", None)
         if level is not None and (not isinstance(level, int) or isinstance(level, bool)):
-            raise ConfigurationError(f"compression_level is to be a number, not {level!r}")
+            raise ConfigurationError(f"compression_level must be an integer, not {level!r}")
         self.level: Optional[int] = level
         if level is not None and self.codec:
             try:
                 compress(self.codec, b"any", level)
             except Exception as error:
-                raise ConfigurationError(f"compression_level {level} is none of {compression}: {error}") from error
-        self.request_bytes_max = given.integer("max_request_size", 1 << 20, 2048)
-        self.batch_bytes = min(given.integer("batch_size", 16_384), self.request_bytes_max)
-        self.linger_s = given.seconds("linger_ms", 0)
-        self.memory = given.integer("buffer_memory", 32 << 20, 2048)
-        self.block_s = given.seconds("max_block_ms", 60_000)
-        self.delivery_s = given.seconds("delivery_timeout_ms", 120_000, 1)
+                raise ConfigurationError(f"compression_level {level} is not valid for {compression}: {error}") from error
+        self.request_bytes_max = reader.integer("max_request_size", 1 << 20, 2048)
+        self.batch_bytes = min(reader.integer("batch_size", 16_384), self.request_bytes_max)
+        self.linger_s = reader.seconds("linger_ms", 0)
+        self.memory = reader.integer("buffer_memory", 32 << 20, 2048)
+        self.block_s = reader.seconds("max_block_ms", 60_000)
+        self.delivery_s = reader.seconds("delivery_timeout_ms", 120_000, 1)
         try:
-            self.partitioner = make_partitioner(given.any("partitioner", None))
+            self.partitioner = make_partitioner(reader.any("partitioner", None))
         except (ValueError, TypeError) as error:
             raise ConfigurationError(str(error)) from error
-        self.key_serializer: Optional[Serializer] = given.callback("key_serializer")
-        self.value_serializer: Optional[Serializer] = given.callback("value_serializer")
-        self.transaction_timeout_ms = given.integer("transaction_timeout_ms", 60_000, 1)
-        self.auto_create = given.flag("allow_auto_create_topics", True)
-        given.end()
+        self.key_serializer: Optional[Serializer] = reader.callback("key_serializer")
+        self.value_serializer: Optional[Serializer] = reader.callback("value_serializer")
+        self.transaction_timeout_ms = reader.integer("transaction_timeout_ms", 60_000, 1)
+        self.auto_create = reader.flag("allow_auto_create_topics", True)
+        reader.end()
 
     def _idempotence(self, wants: Optional[bool]) -> bool:
-        """On unless something was chosen that it cannot go with, as in Java."""
+        """Enable idempotence by default unless another option conflicts with it, as the Java client does."""
         obstacles = []
         if self.acks != -1:
             obstacles.append('acks="all"')
@@ -94,7 +94,7 @@ class ProducerConfig:
             obstacles.append("retries")
         if self.transactional_id is not None:
             if wants is False or obstacles or not self.transactional_id:
-                needs = obstacles or ["enable_idempotence and a name"]
+                needs = obstacles or ["enable_idempotence and a non-empty id"]
                 raise ConfigurationError(f"transactional_id needs {', '.join(needs)}")
             return True
         if wants and obstacles:

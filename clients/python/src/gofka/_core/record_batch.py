@@ -1,8 +1,7 @@
-"""Record batches of format 2, written and read.
+"""Encodes and decodes record batches in format 2. Older formats are in old_records.py.
 
-Place in the flow: accumulator.py appends encoded records, and :func:`seal` puts the header before them.
-partition.py runs :func:`batches` over a fetch response and decodes a batch's records when the application
-asks for them. Older formats are in old_records.py.
+accumulator.py appends encoded records, and :func:`seal` prepends the header. partition.py iterates over
+:func:`batches` in a fetch response and decodes their records on demand.
 """
 
 from __future__ import annotations
@@ -30,12 +29,12 @@ _ints = Struct(">I")
 _producer = Struct(">qhi")
 
 HEADER_BYTES = 61
-#: Base offset and length, which the length does not count.
+#: The base offset and length fields, which the length doesn't include.
 START_BYTES = 12
 _MAGIC_AT = 16
-#: The checksum covers everything from the attributes on.
+#: The checksum starts at the attributes.
 CHECKED_FROM = 21
-#: More than a record of any size has beside its key, value and headers.
+#: Upper bound on a record's size apart from its key, value and headers.
 RECORD_OVERHEAD_MAX = 21
 
 CODEC_MASK = 7
@@ -44,9 +43,9 @@ TRANSACTIONAL = 16
 CONTROL = 32
 
 NO_PRODUCER = (-1, -1)
-#: With fewer records it takes longer to read them by columns.
+#: Minimum record count at which columnar decoding is faster.
 _MANY = 6
-#: What a compressed batch may come to, unless the caller says otherwise.
+#: Default limit on a batch's decompressed size.
 INFLATED_BYTES_MAX = 1 << 30
 
 _make_record: Callable[[Tuple[Any, ...]], ConsumerRecord] = partial(tuple.__new__, ConsumerRecord)
@@ -59,7 +58,7 @@ def encode_record(
     value: Optional[bytes],
     headers: Sequence[Header],
 ) -> bytes:
-    """One record. The producer has the same inlined for records without headers."""
+    """Encode one record. The accumulator inlines this for records without a key or headers."""
     parts = [
         b"\0",
         _small[timestamp_delta] if 0 <= timestamp_delta < 4096 else _encode(timestamp_delta),
@@ -84,7 +83,7 @@ def _put(parts: List[bytes], data: Optional[bytes]) -> None:
 
 
 def headers_bytes(headers: Sequence[Header]) -> int:
-    """At most that many bytes on the wire."""
+    """Return an upper bound on the encoded size of the headers."""
     total = 0
     for name, value in headers:
         total += 10 + 3 * len(name) + (len(value) if value is not None else 0)
@@ -100,7 +99,7 @@ def seal(
     producer: Tuple[int, int] = NO_PRODUCER,
     sequence: int = -1,
 ) -> bytearray:
-    """A batch of records that are encoded (and compressed, as the attributes say) already."""
+    """Build a batch from records that are already encoded, and compressed if the attributes say so."""
     batch = bytearray(HEADER_BYTES)
     batch += records
     _header.pack_into(
@@ -125,13 +124,13 @@ def seal(
 
 
 def reseal(batch: bytearray, producer: Tuple[int, int], sequence: int) -> None:
-    """The same batch as another producer's, or at another sequence."""
+    """Rewrite a sealed batch's producer id, epoch and sequence in place."""
     _producer.pack_into(batch, 43, producer[0], producer[1], sequence)
     _ints.pack_into(batch, 17, crc32c(memoryview(batch)[CHECKED_FROM:]))
 
 
 class Batch:
-    """A batch as it came; its header is read, its records are not."""
+    """A fetched batch. The header is decoded immediately, and the records on demand."""
 
     __slots__ = (
         "base_offset",
@@ -165,7 +164,7 @@ class Batch:
             self.count,
         ) = _header.unpack_from(view, 0)
         self.last_offset = self.base_offset + last_offset_delta
-        #: On the wire.
+        #: Size on the wire, in bytes.
         self.size = size
         self._payload = view[HEADER_BYTES:size]
 
@@ -183,11 +182,11 @@ class Batch:
 
     @property
     def append_time(self) -> Optional[int]:
-        """When the broker appended it, if that is the time its records have; ms since 1970."""
+        """The log append time in milliseconds, or None if the records use create time."""
         return int(self.max_timestamp) if self.attributes & APPEND_TIME else None
 
     def control_type(self) -> int:
-        """Of a control batch: 0 a transaction was aborted, 1 committed; others are the broker's."""
+        """Return a control batch's type: 0 for abort, 1 for commit. Other types are internal to the broker."""
         for record in self.records("", 0, self.base_offset):
             key = record.key
             if isinstance(key, bytes) and len(key) >= 4:
@@ -195,7 +194,7 @@ class Batch:
         return -1
 
     def _inflated(self, limit: int) -> memoryview:
-        """The bytes of the records."""
+        """Return the decompressed records."""
         codec = self.attributes & CODEC_MASK
         return memoryview(decompress(codec, self._payload, limit)) if codec else self._payload
 
@@ -208,7 +207,7 @@ class Batch:
         value_deserializer: Deserializer = None,
         limit: int = INFLATED_BYTES_MAX,
     ) -> List[ConsumerRecord]:
-        """All records from that offset on."""
+        """Decode the records starting at `from_offset`."""
         payload = self._inflated(limit)
         if self.count >= _MANY:
             plain = columns(payload, self.count)
@@ -226,7 +225,7 @@ class Batch:
         except (IndexError, ValueError) as error:
             raise CorruptBatchError(f"batch of {where}: {error}") from error
         if end != len(payload):
-            raise CorruptBatchError(f"batch of {where}: {len(payload) - end} bytes follow its last record")
+            raise CorruptBatchError(f"batch of {where}: {len(payload) - end} trailing bytes after the last record")
         return found
 
     def _assemble(
@@ -238,7 +237,7 @@ class Batch:
         key_deserializer: Deserializer,
         value_deserializer: Deserializer,
     ) -> Optional[List[ConsumerRecord]]:
-        """None when a deserializer has raised."""
+        """Build records from columns. Return None if a deserializer raises."""
         skip = max(0, from_offset - self.base_offset)
         times = plain.times[skip:]
         keys: Sequence[Any] = plain.keys[skip:]
@@ -271,7 +270,7 @@ class Batch:
 
 
 def batches(data: Union[bytes, memoryview], check_crcs: bool = True) -> Iterator[Union[Batch, OldBatch]]:
-    """The batches in a fetch response, without an incomplete one at the end."""
+    """Yield the batches in a fetch response, ignoring an incomplete one at the end."""
     view = memoryview(data)
     p, end = 0, len(view)
     while end - p > _MAGIC_AT:
@@ -287,9 +286,9 @@ def batches(data: Union[bytes, memoryview], check_crcs: bool = True) -> Iterator
         offset, length = _start.unpack_from(view, p)
         size = length + START_BYTES
         if view[p + _MAGIC_AT] != 2:
-            raise CorruptBatchError(f"the batch at offset {offset} has format {view[p + _MAGIC_AT]}")
+            raise CorruptBatchError(f"the batch at offset {offset} has unknown format {view[p + _MAGIC_AT]}")
         if size < HEADER_BYTES:
-            raise CorruptBatchError(f"the batch at offset {offset} is {size} bytes long")
+            raise CorruptBatchError(f"the batch at offset {offset} is too short ({size} bytes)")
         if size > end - p:
             return
         yield _checked(view[p : p + size], offset, check_crcs)
@@ -300,8 +299,8 @@ def _checked(whole: memoryview, offset: int, check_crcs: bool) -> Batch:
     if check_crcs:
         (crc,) = _ints.unpack_from(whole, 17)
         if crc32c(whole[CHECKED_FROM:]) != crc:
-            raise CorruptBatchError(f"the checksum of the batch at offset {offset} is wrong")
+            raise CorruptBatchError(f"checksum mismatch in the batch at offset {offset}")
     batch = Batch(whole, len(whole))
     if batch.count < 0 or batch.last_offset < batch.base_offset:
-        raise CorruptBatchError(f"the header of the batch at offset {offset} contradicts itself")
+        raise CorruptBatchError(f"the batch at offset {offset} has an inconsistent header")
     return batch

@@ -1,7 +1,4 @@
-"""Records of a batch, field by field, one after another.
-
-Place in the flow: record_batch.py comes here with batches that plain_records.py has not taken.
-"""
+"""Decodes a batch's records field by field. This is the fallback for batches that plain_records.py rejects."""
 
 from __future__ import annotations
 
@@ -27,11 +24,11 @@ def read_fields(
     key_deserializer: Deserializer,
     value_deserializer: Deserializer,
 ) -> Tuple[List[ConsumerRecord], int]:
-    """All records from that offset on, and where they end in the data.
+    """Return the records starting at `from_offset`, and the position in `data` where they end.
 
-    :raises IndexError: they go on behind it.
-    :raises ValueError: they are not right.
-    :raises SerializationError: a deserializer has raised.
+    :raises IndexError: if the data is truncated.
+    :raises ValueError: if a record is malformed.
+    :raises SerializationError: if a deserializer raises.
     """
     found: List[ConsumerRecord] = []
     add, make, decode = found.append, tuple.__new__, _decode
@@ -41,7 +38,7 @@ def read_fields(
     epoch = batch.leader_epoch
     size = len(data)
     p = 0
-    # Varints of one and two bytes, which nearly all are, are read in place.
+    # Nearly all varints have one or two bytes, so those cases are inlined.
     for _ in range(batch.count):
         n = data[p]
         if n < 128:
@@ -54,7 +51,7 @@ def read_fields(
             n, p = decode(data, p)
         end = p + n
         if n < 6 or end > size:
-            raise ValueError(f"a record of {n} bytes does not fit the {size - p} that are left")
+            raise ValueError(f"invalid record length {n} with {size - p} bytes left")
         delta = data[p + 1]
         if delta < 128:
             p += 2
@@ -85,7 +82,7 @@ def read_fields(
                 n, p = decode(data, p)
             q = p + n
             if n < 0 or q > end:
-                raise ValueError(f"the length of a key is {n}, which is impossible")
+                raise ValueError(f"invalid key length {n}")
             key = data[p:q]
             p = q
         n = data[p]
@@ -104,7 +101,7 @@ def read_fields(
                 n, p = decode(data, p)
             q = p + n
             if n < 0 or q > end:
-                raise ValueError(f"the length of a value is {n}, which is impossible")
+                raise ValueError(f"invalid value length {n}")
             value = data[p:q]
             p = q
         if data[p] == 0:
@@ -113,7 +110,7 @@ def read_fields(
         else:
             headers, p = _read_headers(data, p, end)
         if p != end:
-            raise ValueError("a record has another length than it says")
+            raise ValueError("a record's length does not match its contents")
         if offset >= from_offset:
             if key_deserializer is not None and key is not None:
                 try:
@@ -147,12 +144,12 @@ def read_fields(
 def _read_headers(data: bytes, p: int, end: int) -> Tuple[List[Header], int]:
     count, p = _decode(data, p)
     if count < 0 or count > end - p:
-        raise ValueError(f"{count} headers")
+        raise ValueError(f"invalid header count {count}")
     headers: List[Header] = []
     for _ in range(count):
         size, p = _decode(data, p)
         if size < 0 or p + size > end:
-            raise ValueError(f"the length of a header's name is {size}, which is impossible")
+            raise ValueError(f"invalid header name length {size}")
         name = data[p : p + size].decode()
         p += size
         size, p = _decode(data, p)
@@ -160,7 +157,7 @@ def _read_headers(data: bytes, p: int, end: int) -> Tuple[List[Header], int]:
             headers.append((name, None))
             continue
         if size < 0 or p + size > end:
-            raise ValueError(f"the length of a header is {size}, which is impossible")
+            raise ValueError(f"invalid header value length {size}")
         headers.append((name, data[p : p + size]))
         p += size
     return headers, p
@@ -170,4 +167,4 @@ def refused(
     what: str, topic: str, partition: int, offset: int, error: Exception
 ) -> SerializationError:
     where = f"{topic}-{partition} at offset {offset}"
-    return SerializationError(f"the {what}_deserializer raised at {where}: {error!r}")
+    return SerializationError(f"{what}_deserializer failed on {where}: {error!r}")

@@ -1,7 +1,4 @@
-"""SASL on one connection: the handshake, and a mechanism's messages to and fro.
-
-Place in the flow: connection.py runs :func:`authenticate` between ApiVersions and the first request.
-"""
+"""Runs the SASL exchange on a connection, after ApiVersions and before any other request."""
 
 from __future__ import annotations
 
@@ -13,12 +10,12 @@ from .options import Sasl
 if TYPE_CHECKING:
     from .connection import Connection
 
-#: More turns than any mechanism takes.
+#: More round trips than any mechanism needs.
 TURNS_MAX = 10
 
 
 async def authenticate(connection: Connection, sasl: Sasl) -> float:
-    """Log in; answers how long that holds in seconds, 0 for ever (KIP-368)."""
+    """Authenticate and return the session lifetime in seconds, or 0 if it's unlimited (KIP-368)."""
     from .. import errors
     from .._protocol.sasl_authenticate import SaslAuthenticateRequest
     from .._protocol.sasl_handshake import SaslHandshakeRequest
@@ -31,11 +28,11 @@ async def authenticate(connection: Connection, sasl: Sasl) -> float:
         except GofkaError:
             raise
         except Exception as error:
-            told = f"sasl_oauth_token_provider raised {error!r}"
+            problem = f"sasl_oauth_token_provider raised {error!r}"
             if connection.is_known:
-                # It has given good ones before.
-                raise BrokerConnectionError(f"{connection.name}: {told}") from error
-            raise AuthenticationError(told) from error
+                # The provider has worked before, so treat the failure as retriable.
+                raise BrokerConnectionError(f"{connection.name}: {problem}") from error
+            raise AuthenticationError(problem) from error
     try:
         mechanism: Any = make_mechanism(
             sasl.mechanism, sasl.username, sasl.password, token, sasl.is_delegation_token
@@ -57,4 +54,4 @@ async def authenticate(connection: Connection, sasl: Sasl) -> float:
             raise errors.for_code(answer.error_code, answer.error_message or "")
         lifetime_ms = answer.session_lifetime_ms
         message = mechanism.next(bytes(answer.auth_bytes))
-    raise AuthenticationError(f"{sasl.mechanism} authentication was not over after {TURNS_MAX} messages of the broker")
+    raise AuthenticationError(f"{sasl.mechanism} authentication did not finish within {TURNS_MAX} round trips")

@@ -1,9 +1,8 @@
-"""What a client says to prove who it is: SASL PLAIN, SCRAM and OAUTHBEARER as machines without I/O.
+"""The SASL mechanisms PLAIN, SCRAM and OAUTHBEARER, as state machines without I/O.
 
-Place in the flow: the connection opens, sasl.py asks :func:`make_mechanism` for one of these and carries
-its messages to the broker and back. A machine is used for one connection only.
+sasl.py creates one for each connection with :func:`make_mechanism` and relays its messages.
 
-PLAIN is RFC 4616; SCRAM is RFC 5802 and, with SHA-256, RFC 7677; OAUTHBEARER is RFC 7628.
+PLAIN is RFC 4616. SCRAM is RFC 5802, with SHA-256 in RFC 7677. OAUTHBEARER is RFC 7628.
 """
 
 from __future__ import annotations
@@ -18,38 +17,40 @@ from .._errors import AuthenticationError
 
 __all__ = ["Mechanism", "OAuthBearer", "Plain", "SaslProtocolError", "Scram", "make_mechanism"]
 
-#: As Kafka's ScramFormatter: a broker that asks for more work than this wants to keep us busy.
+#: Accepted iteration counts. The upper limit stops a malicious broker from tying up the client.
 ITERATIONS_MIN = 4_096
 ITERATIONS_MAX = 1_000_000
 
 
 class SaslProtocolError(AuthenticationError):
-    """The other side refused, or cannot prove that it knows the password, or speaks nonsense."""
+    """The broker rejected the login, failed to prove that it knows the password, or sent an invalid
+    message.
+    """
 
 
 class Mechanism(Protocol):
-    """One way to log in."""
+    """The client side of a SASL mechanism."""
 
     name: str
 
     def first(self) -> bytes:
-        """The first message."""
+        """Return the first message."""
 
     def next(self, challenge: bytes) -> Optional[bytes]:
-        """The message after what the broker answered; None when it is over and all is well.
+        """Return the reply to the broker's challenge, or None once authentication has succeeded.
 
-        :raises SaslProtocolError: all is not well.
+        :raises SaslProtocolError: if authentication fails.
         """
 
 
 class Plain:
-    """User name and password as they are. To be used over TLS."""
+    """Sends the username and password in cleartext. Use it only over TLS."""
 
     name = "PLAIN"
 
     def __init__(self, username: str, password: str, authorization_id: str = "") -> None:
         if "\0" in username + password + authorization_id:
-            raise ValueError("no NUL can stand in a user name or password")
+            raise ValueError("the username and password must not contain NUL characters")
         self._message = f"{authorization_id}\0{username}\0{password}".encode()
 
     def first(self) -> bytes:
@@ -60,7 +61,7 @@ class Plain:
 
 
 class Scram:
-    """Proves on both sides that the password is known, without telling it."""
+    """Both sides prove that they know the password without sending it."""
 
     def __init__(
         self,
@@ -70,9 +71,10 @@ class Scram:
         nonce: Optional[str] = None,
         extensions: Optional[Mapping[str, str]] = None,
     ) -> None:
-        """
+        """Start a SCRAM exchange.
+
         :param name: ``SCRAM-SHA-256`` or ``SCRAM-SHA-512``.
-        :param nonce: for tests; a random one otherwise.
+        :param nonce: a fixed nonce for tests. Defaults to a random one.
         :param extensions: ``{"tokenauth": "true"}`` logs in with a delegation token (KIP-48).
         """
         digests = {"SCRAM-SHA-256": "sha256", "SCRAM-SHA-512": "sha512"}
@@ -84,7 +86,7 @@ class Scram:
         self._nonce = nonce if nonce is not None else secrets.token_urlsafe(24)
         user = username.replace("=", "=3D").replace(",", "=2C")
         extra = "".join(f",{key}={value}" for key, value in (extensions or {}).items())
-        # No SASLprep: Kafka's ScramFormatter takes names and passwords as they are.
+        # No SASLprep, because Kafka's ScramFormatter doesn't normalize names or passwords.
         self._bare = f"n={user},r={self._nonce}{extra}"
         self._server_signature: Optional[bytes] = None
         self._is_over = False
@@ -94,10 +96,10 @@ class Scram:
 
     def next(self, challenge: bytes) -> Optional[bytes]:
         if self._is_over:
-            raise SaslProtocolError("the broker sent a message after the last one")
+            raise SaslProtocolError("the broker sent a message after the exchange had finished")
         fields = _fields(challenge)
         if "e" in fields:
-            raise SaslProtocolError(f"the broker refused: {fields['e']}")
+            raise SaslProtocolError(f"the broker rejected the login: {fields['e']}")
         if self._server_signature is None:
             return self._prove(challenge, fields)
         self._is_over = True
@@ -108,21 +110,21 @@ class Scram:
     def _prove(self, challenge: bytes, fields: Dict[str, str]) -> bytes:
         nonce = fields.get("r", "")
         if not nonce.startswith(self._nonce) or nonce == self._nonce:
-            raise SaslProtocolError("the broker's nonce does not continue ours")
+            raise SaslProtocolError("the broker's nonce does not extend the client's nonce")
         salt = _decoded(fields.get("s", ""))
         iterations = fields.get("i", "")
         if not salt or not iterations.isdecimal():
-            raise SaslProtocolError("the broker gave no salt or no count of iterations")
+            raise SaslProtocolError("the broker sent no salt or iteration count")
         count = int(iterations)
         if not ITERATIONS_MIN <= count <= ITERATIONS_MAX:
-            raise SaslProtocolError(f"{count} iterations are too few or too many")
+            raise SaslProtocolError(f"the broker's iteration count {count} is out of range")
         salted = hashlib.pbkdf2_hmac(self._digest, self._password, salt, count)
         final = f"c=biws,r={nonce}"
-        said = f"{self._bare},".encode() + challenge + f",{final}".encode()
+        auth_message = f"{self._bare},".encode() + challenge + f",{final}".encode()
         client_key = self._hmac(salted, b"Client Key")
-        signature = self._hmac(hashlib.new(self._digest, client_key).digest(), said)
+        signature = self._hmac(hashlib.new(self._digest, client_key).digest(), auth_message)
         proof = bytes(a ^ b for a, b in zip(client_key, signature))
-        self._server_signature = self._hmac(self._hmac(salted, b"Server Key"), said)
+        self._server_signature = self._hmac(self._hmac(salted, b"Server Key"), auth_message)
         return f"{final},p={base64.b64encode(proof).decode()}".encode()
 
     def _hmac(self, key: bytes, message: bytes) -> bytes:
@@ -130,18 +132,18 @@ class Scram:
 
 
 class OAuthBearer:
-    """A token that somebody else issued. Extensions are KIP-342's."""
+    """Sends a bearer token, with optional extensions (KIP-342)."""
 
     name = "OAUTHBEARER"
 
     def __init__(self, token: str, extensions: Optional[Mapping[str, str]] = None) -> None:
-        """:raises ValueError: a character that may not stand there (RFC 6750, 2.1; KIP-342)."""
+        """Raise ValueError if the token or an extension has an invalid character (RFC 6750, 2.1; KIP-342)."""
         pairs = dict(extensions or {})
         for key, value in pairs.items():
             if not (key.isascii() and key.isalpha()) or key == "auth" or not _is_plain(value):
-                raise ValueError(f"the name or value of extension {key!r} has a character that SASL does not allow")
+                raise ValueError(f"SASL extension {key!r} has an invalid name or value")
         if not token or not _is_plain(token) or "\n" in token or " " in token:
-            raise ValueError("the token is empty or has a character that no token has")
+            raise ValueError("the token is empty or contains an invalid character")
         extra = "".join(f"{key}={value}\x01" for key, value in pairs.items())
         self._message = f"n,,\x01auth=Bearer {token}\x01{extra}\x01".encode()
         self._refusal: Optional[str] = None
@@ -151,23 +153,24 @@ class OAuthBearer:
 
     def next(self, challenge: bytes) -> Optional[bytes]:
         if self._refusal is not None:
-            raise SaslProtocolError(f"the broker refused the token: {self._refusal}")
+            raise SaslProtocolError(f"the broker rejected the token: {self._refusal}")
         if not challenge:
             return None
-        # A refusal is to be answered by one byte, upon which the broker ends it (RFC 7628, 3.2.3).
+        # The client must acknowledge an error with one byte, and the broker then fails the login (RFC
+        # 7628, 3.2.3).
         self._refusal = challenge.decode("utf-8", "replace")[:500]
         return b"\x01"
 
 
-#: ``() -> token``, or ``() -> (token, extensions)``, or an object with a method ``token()`` as
-#: kafka-python has it. It may block: it is called off the I/O thread.
+#: ``() -> token``, ``() -> (token, extensions)``, or an object with a ``token()`` method as in
+#: kafka-python. May block, because it's called off the I/O thread.
 TokenProvider = Union[Callable[[], Any], Any]
 
 
 def ask_token(provider: TokenProvider) -> Tuple[str, Mapping[str, str]]:
-    """The token that the application's callback gives, with its extensions.
+    """Get a token and its extensions from the application's provider.
 
-    :raises TypeError: it gave neither a text nor a pair.
+    :raises TypeError: if the provider returns neither a str nor a pair.
     """
     given = provider.token() if hasattr(provider, "token") else provider()
     extensions: Any = {}
@@ -176,7 +179,7 @@ def ask_token(provider: TokenProvider) -> Tuple[str, Mapping[str, str]]:
     elif hasattr(provider, "extensions"):
         extensions = provider.extensions()
     if not isinstance(given, str):
-        raise TypeError("the token callback gives a text, or a text and extensions")
+        raise TypeError("the token provider must return a str or a (token, extensions) pair")
     return given, dict(extensions)
 
 
@@ -187,9 +190,9 @@ def make_mechanism(
     token: Optional[Tuple[str, Mapping[str, str]]] = None,
     is_delegation_token: bool = False,
 ) -> Mechanism:
-    """A fresh machine for one connection.
+    """Create a mechanism for one connection.
 
-    :raises ValueError: there is no such mechanism, or something that it needs is missing.
+    :raises ValueError: if the mechanism is unknown or its credentials are missing.
     """
     if name == "OAUTHBEARER":
         if token is None:

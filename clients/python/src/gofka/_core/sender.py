@@ -1,12 +1,11 @@
-"""Takes ready batches and sends them to their leaders.
+"""Sends ready batches to their leaders.
 
-Place in the flow: the accumulator wakes it, connections carry its requests, and deliveries.py decides what
-an answer means for each. Lives on the engine's thread.
+The accumulator wakes the sender, and deliveries.py handles the responses. Runs on the engine's thread.
 
-Order and exactly-once (KIP-98, KIP-360): each batch of a partition gets the next sequence when it is
-first taken, and keeps it. A batch that comes back goes to the front of its queue, in the order of
-sequences, and is sent again only when nothing before it is under way. When a batch with a sequence is
-given up, its partition goes on with a new epoch once all that was in flight has come back.
+Ordering and idempotence (KIP-98, KIP-360): a batch gets its partition's next sequence when it's first
+taken, and keeps it. A retried batch returns to the front of its queue in sequence order, and is resent
+only when no earlier batch is in flight. If a batch with a sequence fails permanently, the partition
+starts a new epoch once its in-flight batches have completed.
 """
 
 from __future__ import annotations
@@ -26,12 +25,12 @@ from .tasks import Timer
 
 LANE = "produce"
 EPOCH_MAX = 32_766
-#: From this version on requests name topics by their ids.
+#: First Produce version that identifies topics by id.
 TOPIC_IDS_FROM = 13
-#: Up to this version the client adds partitions to a transaction itself (KIP-890).
+#: Last Produce version in which the client adds partitions to a transaction itself (KIP-890).
 TRANSACTIONAL_VERSION_MAX = 11
-#: A broker knows the last five batches of a producer again. So no more than that are under way, and none
-#: goes out behind one that is sent again, or its repetition could come when it is forgotten.
+#: A broker deduplicates only a producer's last five batches per partition. So at most five are in flight,
+#: and no new batch follows a retry, or the broker could forget the original before the retry arrives.
 BATCHES_KNOWN = 5
 
 
@@ -46,10 +45,10 @@ class Sender(Deliveries):
         self._turn = 0
         self._watching = False
 
-    # Taking and sending.
+    # Sending.
 
     def wake(self) -> None:
-        """There may be something to send."""
+        """Send any batches that are ready."""
         accumulator = self.accumulator
         with accumulator.lock:
             accumulator.wake_posted = False
@@ -73,7 +72,7 @@ class Sender(Deliveries):
             self._timer = self.engine.call_later(due - self.engine.now, self.wake)
 
     def _take_and_send(self) -> Optional[float]:
-        """Answers when there may be more to send, None for "when something happens"."""
+        """Send ready batches. Return when to check again, or None to wait for an event."""
         accumulator = self.accumulator
         requests: Dict[int, Tuple[Connection, List[PendingBatch], int]] = {}
         due: Optional[float] = None
@@ -82,9 +81,9 @@ class Sender(Deliveries):
             self._turn = (self._turn + 1) % max(1, len(parts))
             for part in parts[self._turn :] + parts[: self._turn]:
                 if self.config.idempotent and self.producer == NO_PRODUCER:
-                    return self.engine.now  # Its epochs are used up: get another id first.
+                    return self.engine.now  # The epochs are exhausted, so get a new producer id first.
                 if not part.queue[0].count:
-                    # Ctrl-C has interrupted who made it.
+                    # Ctrl-C interrupted the `send` that opened this batch.
                     accumulator.discard(part, part.queue[0])
                     self.progress.set()
                     continue
@@ -109,7 +108,7 @@ class Sender(Deliveries):
         return due
 
     def _when_ready(self, part: Part) -> Optional[float]:
-        """The time from which its first batch may leave; None: not by time."""
+        """Return when the partition's first batch may be sent, or None if it's waiting for an event."""
         accumulator, config = self.accumulator, self.config
         head = part.queue[0]
         if part.must_reset:
@@ -224,11 +223,11 @@ class Sender(Deliveries):
         for batch in list(batches):
             try:
                 batch.sealed = batch.sealed or self._seal(batch)
-            except Exception as error:  # No memory, or a codec's package that fails.
-                told = SerializationError(f"{batch.part.topic}-{batch.part.number}: making a batch raised {error!r}")
-                told.__cause__ = error
+            except Exception as error:  # Out of memory, or the codec failed.
+                wrapped = SerializationError(f"{batch.part.topic}-{batch.part.number}: building a batch raised {error!r}")
+                wrapped.__cause__ = error
                 batches.remove(batch)
-                self._failed(batch, told)
+                self._failed(batch, wrapped)
                 continue
             info = topics.get(batch.part.topic)
             ids[batch.part.topic] = info.topic_id if info is not None else bytes(16)
@@ -282,7 +281,7 @@ class Sender(Deliveries):
         )
 
     async def flush(self) -> None:
-        """Send all that waits now, without lingering, until each record is delivered or given up."""
+        """Send all queued records without lingering, and wait until each is delivered or has failed."""
         accumulator = self.accumulator
         with accumulator.lock:
             waiting = list(accumulator.incomplete)
@@ -296,10 +295,10 @@ class Sender(Deliveries):
             with accumulator.lock:
                 accumulator.flushing -= 1
 
-    # Identity.
+    # Producer id and epoch.
 
     async def _get_producer_id(self) -> None:
-        """Ask until one is got; what cannot pass fails all that waits."""
+        """Request a producer id until it succeeds. A non-retriable error fails all queued records."""
         from .._protocol.init_producer_id import InitProducerIdRequest
 
         backoff = self.client.backoff()
@@ -323,7 +322,7 @@ class Sender(Deliveries):
             self.wake()
 
     def _reset(self, part: Part) -> None:
-        """Nothing of it is in flight: what is queued starts at sequence 0 of a new epoch."""
+        """Restart the queued batches at sequence 0 of a new epoch. Nothing may be in flight."""
         part.must_reset = False
         if not self.config.idempotent:
             return

@@ -1,7 +1,4 @@
-"""The options of a client as `help()` and editors show them: a keyword each, with its type.
-
-Place in the flow: a class attribute of the clients; nothing is made before somebody asks.
-"""
+"""Builds a client's `__signature__` on demand, so that `help()` and editors list each option and its type."""
 
 from __future__ import annotations
 
@@ -18,8 +15,11 @@ class _Default:
 
 
 class ShownOptions:
-    """:param kind: the TypedDict and its module in `_core`, as ``producer_options.ProducerOptions``.
-    :param positional: what may stand before the options."""
+    """Descriptor for `__signature__`.
+
+    :param kind: the TypedDict and its module in `_core`, such as ``producer_options.ProducerOptions``.
+    :param positional: name of the variadic parameter before the options, if any.
+    """
 
     def __init__(self, kind: str, positional: str = "") -> None:
         self._kind = kind

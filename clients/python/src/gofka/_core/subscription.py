@@ -1,8 +1,4 @@
-"""What a consumer wants to read: topics by name, or all whose names match a pattern. Topics come and go,
-so the metadata is watched.
-
-Place in the flow: the consumer's core changes it; memberships ask it for the topics.
-"""
+"""A consumer's subscription, by topic names or by pattern. Watches the metadata for new and deleted topics."""
 
 from __future__ import annotations
 
@@ -15,17 +11,17 @@ from ..records import SubscriptionPattern
 from .client import Client
 from .tasks import Task
 
-#: Matched here, or by the broker.
+#: A SubscriptionPattern is matched by the broker, and other patterns by the client.
 TopicPattern = Union[None, str, Pattern[str], SubscriptionPattern]
 
-#: While a topic is wanted that there is not, it is asked for as often as this.
+#: Metadata refresh interval while a subscribed topic doesn't exist.
 _MISSING_AGAIN_S = 1.0
-#: INVALID_TOPIC_EXCEPTION and TOPIC_AUTHORIZATION_FAILED: no waiting mends these.
-_HOPELESS = (17, 29)
+#: INVALID_TOPIC_EXCEPTION and TOPIC_AUTHORIZATION_FAILED, which retrying won't fix.
+_PERMANENT_ERRORS = (17, 29)
 
 
 class Subscription:
-    """``refreshed`` hears whenever the topics have been looked up; ``failed`` of hopeless ones."""
+    """Calls ``refreshed`` after each metadata update, and ``failed`` for invalid or unauthorized topics."""
 
     def __init__(
         self,
@@ -38,10 +34,10 @@ class Subscription:
         self._exclude_internal = exclude_internal
         self._refreshed = refreshed
         self._failed = failed
-        #: In order; each once.
+        #: Sorted, without duplicates.
         self.topics: List[str] = []
         self._pattern: Optional[Pattern[str]] = None
-        #: The broker looks for the topics, and tells by what it assigns.
+        #: Pattern for the broker to match. The client learns the topics from its assignment.
         self.broker_pattern: Optional[str] = None
         self._watcher: Optional[Task[None]] = None
 
@@ -50,7 +46,7 @@ class Subscription:
         return not self.topics and self._pattern is None and self.broker_pattern is None
 
     def choose(self, topics: Sequence[str], pattern: TopicPattern) -> None:
-        """:raises ConfigurationError: the pattern is none, or both are given."""
+        """Set the subscription. Raise ConfigurationError for an invalid pattern, or if both are given."""
         if pattern is not None and topics:
             raise ConfigurationError("subscribe takes topics or a pattern, not both")
         self.broker_pattern = None
@@ -67,7 +63,7 @@ class Subscription:
             self.topics = wanted
             cluster.watch(wanted)
             if self.broker_pattern is not None:
-                # What is assigned is told by ids, whose names are to be known.
+                # Assignments contain topic ids, so the client needs every topic's name.
                 cluster.watch_all()
         else:
             self._match(cluster.topics)
@@ -92,7 +88,7 @@ class Subscription:
                 continue
             for topic in self.topics:
                 info = cluster.topics.get(topic)
-                if info is not None and info.error_code in _HOPELESS:
+                if info is not None and info.error_code in _PERMANENT_ERRORS:
                     self._failed(for_code(info.error_code, f"topic {topic!r}"))
             if self._pattern is not None:
                 self._match(cluster.topics)

@@ -1,10 +1,10 @@
-"""A tiny scheduler for coroutines that never touch the outside world.
+"""A small scheduler for coroutines that do no I/O.
 
-The cores of this client are written as ordinary ``async def`` functions. They await only what is
-defined here: a :class:`Promise`, :meth:`Engine.sleep`, each other. Nothing here reads a clock or a
-socket: a shell (``_shell/threads.py``, ``_shell/loop.py``) calls :meth:`Engine.run` with the time,
-from one thread only. So the very same core runs under a thread, under asyncio and in tests whose
-time is a number.
+The client's cores are ordinary ``async def`` functions. They await only a :class:`Promise`,
+:meth:`Engine.sleep` or each other. Nothing here reads a clock or a socket. Instead, a shell
+(``_shell/threads.py``, ``_shell/loop.py``) calls :meth:`Engine.run` with the current time, always from
+the same thread. The same core can therefore run on a thread, under asyncio, or in tests with simulated
+time.
 """
 
 from __future__ import annotations
@@ -21,16 +21,16 @@ from ..errors import ClientTimeoutError
 T = TypeVar("T")
 log = get_logger("gofka")
 
-#: So many timers are kept before it is looked which of them were cancelled.
+#: Minimum number of timers before canceled ones are purged.
 _TIMERS_MIN = 256
 
 
 class Cancelled(BaseException):
-    """Thrown into a task that is cancelled; not an error of the user's."""
+    """Thrown into a task when it's canceled. Not an application error."""
 
 
 class Promise(Generic[T]):
-    """A value that will be there later. Await it, or give it a callback."""
+    """A future value. Await it or register a callback."""
 
     __slots__ = ("engine", "done", "value", "error", "_callbacks")
 
@@ -42,7 +42,7 @@ class Promise(Generic[T]):
         self._callbacks: Optional[List[Callable[[Promise[T]], None]]] = None
 
     def resolve(self, value: T) -> None:
-        """Fulfil it; a promise that is done already keeps what it has."""
+        """Set the value, unless the promise is already done."""
         if not self.done:
             self.value = value
             self._finish()
@@ -53,14 +53,14 @@ class Promise(Generic[T]):
             self._finish()
 
     def result(self) -> T:
-        """The value, or raises the error; only once it is done."""
-        assert self.done, "the promise is still open"
+        """Return the value or raise the error. The promise must be done."""
+        assert self.done, "the promise is still pending"
         if self.error is not None:
             raise self.error
         return self.value  # type: ignore[return-value]
 
     def on_done(self, callback: Callable[[Promise[T]], None]) -> None:
-        """Call back in a turn of its own, also when it is done already."""
+        """Register a callback. It always runs asynchronously, even if the promise is already done."""
         if self.done:
             self.engine.call_soon(callback, self)
         elif self._callbacks is None:
@@ -69,7 +69,7 @@ class Promise(Generic[T]):
             self._callbacks.append(callback)
 
     def forget(self, callback: Callable[[Promise[T]], None]) -> None:
-        """Whoever gave it to :meth:`on_done` waits no longer. A promise may stay open for months."""
+        """Unregister a callback. A promise may stay pending for months, so callbacks would otherwise leak."""
         if self._callbacks is not None and callback in self._callbacks:
             self._callbacks.remove(callback)
 
@@ -87,7 +87,7 @@ class Promise(Generic[T]):
 
 
 class Task(Promise[T]):
-    """A running coroutine, and the promise of its result."""
+    """A running coroutine and the promise of its result."""
 
     __slots__ = ("_coroutine", "_waits_for", "_cancelled", "name")
 
@@ -100,7 +100,7 @@ class Task(Promise[T]):
         engine.call_soon(self._step)
 
     def cancel(self) -> None:
-        """Throw :class:`Cancelled` at the point where the coroutine waits."""
+        """Throw :class:`Cancelled` into the coroutine at its current await."""
         if not self.done and not self._cancelled:
             self._cancelled = True
             if self._waits_for is not None:
@@ -134,7 +134,7 @@ class Task(Promise[T]):
 
 
 class Timer:
-    """What :meth:`Engine.call_later` answers."""
+    """Cancelable handle returned by :meth:`Engine.call_later`."""
 
     __slots__ = ("callback", "at")
 
@@ -147,17 +147,17 @@ class Timer:
 
 
 class Engine:
-    """Ready callbacks and timers of one client. Belongs to one thread at a time."""
+    """One client's ready callbacks and timers. Not thread-safe."""
 
     def __init__(self, now: float = 0.0, random: Optional[random_module.Random] = None) -> None:
-        #: Monotonic seconds, as of this turn.
+        #: Monotonic time of the current turn, in seconds.
         self.now = now
         self.random = random if random is not None else random_module.Random()
         self._ready: Deque[Tuple[Callable[..., None], Tuple[Any, ...]]] = deque()
         self._timers: List[Tuple[float, int, Timer]] = []
         self._timer_count = 0
         self._tidy_at = _TIMERS_MIN
-        #: Set by a shell that must hear of work noted outside of `run` (asyncio).
+        #: Called when work is scheduled. The asyncio shell uses it to schedule the next `run`.
         self.on_work: Optional[Callable[[], None]] = None
 
     def call_soon(self, callback: Callable[..., None], *args: Any) -> None:
@@ -176,19 +176,19 @@ class Engine:
         return timer
 
     def _tidy(self) -> None:
-        """Without those that were cancelled: the time of one that waits for ever never comes."""
+        """Purge canceled timers. Those with a distant deadline would otherwise stay in the heap forever."""
         self._timers[:] = [each for each in self._timers if each[2].callback is not None]
         heapq.heapify(self._timers)
         self._tidy_at = max(_TIMERS_MIN, 2 * len(self._timers))
 
     def spawn(self, coroutine: Coroutine[Any, Any, T], name: str = "") -> Task[T]:
-        """Start a coroutine. Its error goes to whoever awaits the task; see also :meth:`daemon`."""
+        """Start a coroutine. Awaiting the task raises its error. See also :meth:`daemon`."""
         return Task(self, coroutine, name)
 
     def daemon(self, coroutine: Coroutine[Any, Any, None], name: str) -> Task[None]:
-        """Start a coroutine nobody awaits: that it dies of an error is logged."""
+        """Start a background coroutine, and log the error if it fails."""
         task = Task(self, coroutine, name)
-        task.on_done(_log_death)
+        task.on_done(_log_failure)
         return task
 
     def promise(self) -> Promise[Any]:
@@ -205,7 +205,8 @@ class Engine:
     async def within(self, delay_s: float, promise: Promise[T], what: str) -> T:
         """Await `promise`, but raise :class:`ClientTimeoutError` after `delay_s` seconds.
 
-        The promise goes on; cancel it yourself if it is a task."""
+        A timeout doesn't cancel the promise. If it's a task, the caller must cancel it.
+        """
         either: Promise[None] = Promise(self)
 
         def ended(_: Promise[T]) -> None:
@@ -219,11 +220,13 @@ class Engine:
             timer.cancel()
             promise.forget(ended)
         if not promise.done:
-            raise ClientTimeoutError(f"{what}: no result within {delay_s:.3g} s")
+            raise ClientTimeoutError(f"{what}: timed out after {delay_s:.3g} s")
         return promise.result()
 
     def run(self, now: float) -> Optional[float]:
-        """Run all that is due at `now`; answers when to be called again, None for "not by time"."""
+        """Run everything that is due at `now`. Return the next timer's deadline, or None if there are no
+        timers.
+        """
         self.now = max(self.now, now)
         ready, timers = self._ready, self._timers
         while True:
@@ -238,12 +241,12 @@ class Engine:
                 callback, args = ready.popleft()
                 try:
                     callback(*args)
-                except Exception:  # A bug of ours, or of a listener: it must not end the client.
+                except Exception:  # A bug in a callback must not stop the client.
                     log.exception("a callback raised")
 
 
 class Signal:
-    """Many may wait until somebody sets it; setting wakes all who wait at that moment."""
+    """An edge-triggered event: :meth:`set` wakes only the tasks that are waiting at that moment."""
 
     __slots__ = ("_engine", "_promise")
 
@@ -256,7 +259,7 @@ class Signal:
         promise.resolve(None)
 
     async def wait(self, timeout_s: Optional[float] = None) -> bool:
-        """Wait for the next :meth:`set`; False when `timeout_s` passed before it."""
+        """Wait for the next :meth:`set`. Return False on timeout."""
         promise = self._promise
         if timeout_s is None:
             await promise
@@ -269,20 +272,20 @@ class Signal:
 
 
 def call_out(what: str, callback: Callable[..., Any], *arguments: Any) -> None:
-    """Call what the application gave; what it raises is logged, and ends nothing of ours."""
+    """Call an application callback, and log its exceptions instead of propagating them."""
     try:
         callback(*arguments)
     except Exception:
         log.exception("%s raised", what)
     except SystemExit:
-        # In a thread of ours it would end that thread, and not the program.
+        # On the client's thread, SystemExit would end the thread instead of the program.
         if threading.current_thread() is threading.main_thread():
             raise
-        log.exception("%s called sys.exit(), which only the main thread can", what)
+        log.exception("%s called sys.exit(), which only works on the main thread", what)
 
 
 async def gather(engine: Engine, coroutines: List[Coroutine[Any, Any, T]]) -> List[T]:
-    """Run them side by side; all end before the first error, if any, is raised."""
+    """Run coroutines concurrently. Wait for all of them before raising the first error."""
     tasks = [engine.spawn(coroutine) for coroutine in coroutines]
     for task in tasks:
         if not task.done:
@@ -292,7 +295,7 @@ async def gather(engine: Engine, coroutines: List[Coroutine[Any, Any, T]]) -> Li
     return [task.result() for task in tasks]
 
 
-def _log_death(task: Promise[None]) -> None:
+def _log_failure(task: Promise[None]) -> None:
     if task.error is not None and not isinstance(task.error, Cancelled):
         name = task.name if isinstance(task, Task) else ""
-        log.error("%s ended by an error", name, exc_info=task.error)
+        log.error("%s failed with an exception", name, exc_info=task.error)

@@ -1,8 +1,8 @@
-"""Transactions (KIP-98): who this producer is, which partitions take part, how it all ends.
+"""The producer's transaction state machine (KIP-98).
 
-Place in the flow: producer.py calls these methods on the engine's thread; the sender asks `may_send`
-before it takes a batch, and tells of batches that failed. The protocol is the one that adds partitions
-and ends transactions explicitly; brokers of KIP-890 serve it as well.
+The sender calls `may_send` before it takes a batch, and `batch_failed` when one fails. The client adds
+partitions to a transaction explicitly, which KIP-890 brokers still support. The `async` methods run on
+the engine's thread.
 """
 
 from __future__ import annotations
@@ -26,7 +26,7 @@ R = TypeVar("R", bound=Message)
 
 LANE = "coordinator"
 NEW, READY, IN, ENDING, ABORTABLE, FATAL = "new", "ready", "in", "ending", "abortable", "fatal"
-#: The coordinator has not said whether it is committed; only committing again can tell.
+#: The commit's outcome is unknown. Only committing again can resolve it.
 UNSURE = "unsure"
 
 _FORGET = (errors.NotCoordinatorError.code, errors.CoordinatorNotAvailableError.code)
@@ -61,13 +61,13 @@ class Transactions:
 
     @property
     def is_new(self) -> bool:
-        """:meth:`init` hasn't succeeded yet."""
+        """True until :meth:`init` succeeds."""
         return self.state == NEW
 
-    # What the sender calls.
+    # Called by the sender.
 
     def may_send(self, part: Part) -> bool:
-        """Whether its partition is in the transaction; it is added if not."""
+        """Return True if the partition is in the transaction. If it isn't, start adding it."""
         if part in self._parts:
             return True
         if self.state in (IN, ENDING) and not self.is_aborting:
@@ -86,7 +86,7 @@ class Transactions:
         self._must_bump = True
 
     def check_sending(self) -> None:
-        """Raises unless records may be sent now. From any thread."""
+        """Raise unless records may be sent now. Safe to call from any thread."""
         if self.state == IN:
             return
         if self.error is not None:
@@ -97,11 +97,11 @@ class Transactions:
             raise IllegalStateError("call commit_transaction() again first")
         raise IllegalStateError("call begin_transaction() first")
 
-    # What the producer calls.
+    # Called by the producer.
 
     async def init(self) -> None:
         if self.state != NEW:
-            raise IllegalStateError("init_transactions() has been called before")
+            raise IllegalStateError("init_transactions() has already been called")
         await self._check_served()
         await self._init_producer_id(self.config.block_s)
         self.state = READY
@@ -110,7 +110,7 @@ class Transactions:
         if self.error is not None:
             raise self.error.with_traceback(None)
         if self.state != READY:
-            needs = "init_transactions()" if self.state == NEW else "the end of the one before"
+            needs = "init_transactions()" if self.state == NEW else "the previous transaction to end"
             raise IllegalStateError(f"begin_transaction() needs {needs} first")
         self.state = IN
 
@@ -118,7 +118,7 @@ class Transactions:
         if self.error is not None:
             raise self.error.with_traceback(None)
         if self.state not in (IN, UNSURE):
-            raise IllegalStateError("commit_transaction() without begin_transaction()")
+            raise IllegalStateError("commit_transaction() was called without an open transaction")
         self.state = ENDING
         await self.sender.flush()
         if self.error is not None:
@@ -137,7 +137,7 @@ class Transactions:
         if self.state == FATAL and self.error is not None:
             raise self.error.with_traceback(None)
         if self.state not in (IN, ENDING, ABORTABLE):
-            raise IllegalStateError("abort_transaction() without a transaction")
+            raise IllegalStateError("abort_transaction() was called without an open transaction")
         self.is_aborting = True
         try:
             self.sender.drop_queued()
@@ -150,7 +150,7 @@ class Transactions:
             self.is_aborting = False
 
     async def abort_if_open(self) -> None:
-        """Unless a commit that was cancelled may have come through."""
+        """Abort the open transaction, unless an interrupted commit may have succeeded."""
         if self.state in (IN, ENDING, ABORTABLE):
             await self.abort()
 
@@ -196,7 +196,7 @@ class Transactions:
 
         await self._guarded(self._ask(GROUP, group.group_id, request, worst, max_version=4))
 
-    # Inside.
+    # Internals.
 
     def _over(self) -> None:
         self._parts.clear()
@@ -212,13 +212,13 @@ class Transactions:
 
     def _fatal(self, error: GofkaError) -> None:
         if self.state == FATAL:
-            return  # All records are being given up, and each tells of it.
+            return  # fail_all calls back here for every batch.
         self.state, self.error = FATAL, error
         self.sender.fatal = error
         self.sender.fail_all(error)
 
     async def _guarded(self, work: Awaitable[R]) -> R:
-        """What fails makes the transaction abortable, or the producer useless."""
+        """Await `work`. A failure makes the transaction abortable or, if it's fatal, the producer unusable."""
         try:
             return await work
         except GofkaError as error:
@@ -230,7 +230,7 @@ class Transactions:
             raise
 
     async def _check_served(self) -> None:
-        """A broker without transactions says so at once, not by never having a coordinator."""
+        """Fail fast if the broker doesn't support transactions, instead of waiting for a coordinator."""
         from .._protocol.add_partitions_to_txn import AddPartitionsToTxnRequest
         from .._protocol.end_txn import EndTxnRequest
 
@@ -334,7 +334,7 @@ class Transactions:
         max_version: Optional[int] = None,
         limit_s: Optional[float] = None,
     ) -> R:
-        """Ask the coordinator until it has answered with success or with what will not pass."""
+        """Send a request to the coordinator, and retry retriable errors until the timeout."""
         limit = self.config.block_s if limit_s is None else limit_s
         deadline = self.engine.now + limit
         backoff = self.client.backoff()
@@ -365,5 +365,5 @@ class Transactions:
                 last = error
             left = deadline - self.engine.now
             await self.engine.sleep(max(0.0, min(backoff.next(), left)))
-        late = ClientTimeoutError(f"{name}: not done within {limit:.3g} s")
+        late = ClientTimeoutError(f"{name}: timed out after {limit:.3g} s")
         raise late from last

@@ -1,11 +1,8 @@
-"""Whether the log still has what was read of it (KIP-320): asked when another leader has come.
+"""Detects log truncation after a leader change (KIP-320).
 
-After an unclean election the new leader may lack the end of the log, and may have written something else
-there: an offset alone does not tell. So before it is read from, it is asked where the epoch ends in which the
-record before the position was written.
-
-Place in the flow: the fetcher leaves partitions to it that are to be looked at; what is found goes to
-positions.py.
+After an unclean election, the new leader may have lost the end of the log and written other records at
+the same offsets. Before fetching from it, the consumer asks where the epoch of its last record ends.
+positions.py handles any truncation that is found.
 """
 
 from __future__ import annotations
@@ -29,8 +26,8 @@ log = get_logger("gofka.fetch")
 _CONSUMER = -1
 
 
-class _Asked(NamedTuple):
-    """A partition as it was when it was asked about."""
+class _EpochQuery(NamedTuple):
+    """A partition's state at the time of the request."""
 
     partition: AssignedPartition
     version: int
@@ -38,7 +35,7 @@ class _Asked(NamedTuple):
 
 
 class Truncation:
-    """``truncated`` hears of positions behind the end, with the end, -1 if nobody knows it."""
+    """Calls ``truncated`` with the end offset (-1 if unknown) when a position is past the end of its epoch."""
 
     def __init__(
         self,
@@ -54,13 +51,13 @@ class Truncation:
         self._asking: Set[TopicPartition] = set()
 
     def is_due(self, partition: AssignedPartition, leader_epoch: int) -> bool:
-        """A leader of that epoch has not yet been read from, nor asked."""
+        """Return True if the position hasn't been validated against the leader with this epoch."""
         return 0 <= partition.fetch_epoch and partition.leader_epoch < leader_epoch
 
     def ask(self, node_id: int, partitions: Dict[AssignedPartition, int]) -> None:
-        """Of partitions that the node leads, with its epoch; nothing fetched of them is left to hand out."""
+        """Validate partitions, given with their leader epochs. They must have no buffered records."""
         asked = [
-            _Asked(each, each.version, leader_epoch)
+            _EpochQuery(each, each.version, leader_epoch)
             for each, leader_epoch in partitions.items()
             if each.tp not in self._asking
         ]
@@ -68,7 +65,7 @@ class Truncation:
             self._asking.update(each.partition.tp for each in asked)
             self._client.engine.daemon(self._ask(node_id, asked), "truncation")
 
-    async def _ask(self, node_id: int, asked: List[_Asked]) -> None:
+    async def _ask(self, node_id: int, asked: List[_EpochQuery]) -> None:
         request = OffsetForLeaderEpochRequest(_CONSUMER, [])
         topics: Dict[str, List[OffsetForLeaderEpochRequest.Topic.Partition]] = {}
         for partition, _, leader_epoch in asked:
@@ -80,23 +77,23 @@ class Truncation:
         request.topics = [OffsetForLeaderEpochRequest.Topic(*each) for each in topics.items()]
         try:
             answer = await self._client.ask(node_id, request, lane="fetch")
-            told = {
+            results = {
                 TopicPartition(topic.topic, each.partition): each
                 for topic in answer.topics
                 for each in topic.partitions
             }
             for each in asked:
-                found = told.get(each.partition.tp)
+                found = results.get(each.partition.tp)
                 if found is None:
                     self._block(each.partition)
                 else:
                     self._take(each, found)
         except UnsupportedVersionError:
-            # Such a broker does not tell; the offsets are all there is.
+            # The broker doesn't support this check, so trust the offsets.
             for partition, _, leader_epoch in asked:
                 partition.leader_epoch = leader_epoch
         except GofkaError as error:
-            log.info("asking node %d for the ends of epochs: %s", node_id, error)
+            log.info("failed to fetch epoch end offsets from node %d: %s", node_id, error)
             self._client.cluster.stale()
             for each in asked:
                 self._block(each.partition)
@@ -104,17 +101,17 @@ class Truncation:
             self._asking.difference_update(each.partition.tp for each in asked)
         self._done()
 
-    def _take(self, asked: _Asked, told: OffsetForLeaderEpochResponse.Topic.Partition) -> None:
+    def _take(self, asked: _EpochQuery, result: OffsetForLeaderEpochResponse.Topic.Partition) -> None:
         partition, version, leader_epoch = asked
         if partition.version != version or not partition.is_held:
             return
-        if told.error_code:
+        if result.error_code:
             about = f"{partition.topic}-{partition.partition}"
-            log.info("the end of an epoch of %s: %s", about, for_code(told.error_code, about))
-            if told.error_code in codes.LEADER_MOVED:
+            log.info("failed to fetch the epoch end offset of %s: %s", about, for_code(result.error_code, about))
+            if result.error_code in codes.LEADER_MOVED:
                 self._client.cluster.stale()
             self._block(partition)
             return
         partition.leader_epoch = leader_epoch
-        if told.leader_epoch < 0 or told.end_offset < (partition.position or 0):
-            self._truncated(partition, told.end_offset if told.leader_epoch >= 0 else -1)
+        if result.leader_epoch < 0 or result.end_offset < (partition.position or 0):
+            self._truncated(partition, result.end_offset if result.leader_epoch >= 0 else -1)

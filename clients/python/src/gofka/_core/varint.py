@@ -1,4 +1,4 @@
-"""Zig-zag varints, as they stand inside of record batches."""
+"""Zigzag varints, as used inside record batches."""
 
 from __future__ import annotations
 
@@ -6,7 +6,7 @@ from typing import List, Tuple
 
 
 def encode(value: int) -> bytes:
-    """Of any number of 64 bits."""
+    """Encode a signed 64-bit integer."""
     value = (value << 1) ^ (value >> 63)
     if value < 128:
         return bytes((value,))
@@ -18,12 +18,12 @@ def encode(value: int) -> bytes:
     return bytes(out)
 
 
-#: The encodings of 0 to 4095, which nearly all lengths and deltas are.
+#: Precomputed encodings of 0 to 4095, which cover nearly all lengths and deltas.
 SMALL: List[bytes] = [encode(value) for value in range(4096)]
 
 
 def decode(data: bytes, p: int) -> Tuple[int, int]:
-    """The value and where the next one starts. Raises IndexError or ValueError."""
+    """Return the value at `p` and the position after it. Raise IndexError or ValueError for invalid data."""
     value = data[p]
     p += 1
     if value > 127:
@@ -37,5 +37,5 @@ def decode(data: bytes, p: int) -> Tuple[int, int]:
                 break
             shift += 7
             if shift > 63:
-                raise ValueError("a varint of more than 64 bits")
+                raise ValueError("varint exceeds 64 bits")
     return (value >> 1) ^ -(value & 1), p

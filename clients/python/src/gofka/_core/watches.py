@@ -1,7 +1,6 @@
-"""What goes on beside a consumer's polls: the first contact with the cluster, reminders to commit, and a
-look at whether the application still polls.
+"""A consumer's background tasks: the first connection, the auto-commit timer and the poll watchdog.
 
-Place in the flow: the consumer's core starts them with its first subscription or assignment.
+They start with the first subscription or assignment.
 """
 
 from __future__ import annotations
@@ -17,8 +16,8 @@ if TYPE_CHECKING:
 
 log = get_logger("gofka.consumer")
 
-#: So often within max_poll_interval_ms.
-_LOOKS = 8
+#: Number of watchdog checks per max_poll_interval_ms.
+_CHECKS = 8
 
 
 class Watches:
@@ -30,19 +29,19 @@ class Watches:
 
     def start(self, leaders_changed: Callable[[], None]) -> None:
         daemon, settings = self._engine.daemon, self._settings
-        self._tasks.append(daemon(self._connect(), "first contact"))
+        self._tasks.append(daemon(self._connect(), "initial connection"))
         self._tasks.append(daemon(self._follow_metadata(leaders_changed), "leaders"))
         if settings.auto_commit:
             self._tasks.append(daemon(self._remind_to_commit(), "auto commit"))
         if settings.group_id is not None:
-            self._tasks.append(daemon(self._watch_polls(), "poll watch"))
+            self._tasks.append(daemon(self._watch_polls(), "poll watchdog"))
 
     def stop(self) -> None:
         for task in self._tasks:
             task.cancel()
 
     async def _connect(self) -> None:
-        """Whether there is a broker at all; the application hears of it when there is none."""
+        """Connect to the cluster, and report an error to the application if no broker is reachable."""
         core, limit_s = self._core, self._settings.common.request_timeout_s
         backoff = core.client.backoff()
         until = self._engine.now + limit_s
@@ -50,8 +49,8 @@ class Watches:
             try:
                 await core.client.cluster.refresh(core.subscribed())
             except GofkaError as error:
-                is_passing = error.retriable and isinstance(error, (NoBrokersError, ClientTimeoutError))
-                if not is_passing or self._engine.now >= until:
+                is_transient = error.retriable and isinstance(error, (NoBrokersError, ClientTimeoutError))
+                if not is_transient or self._engine.now >= until:
                     core.fail(error)
                     until = self._engine.now + limit_s
                 await self._engine.sleep(backoff.next())
@@ -68,18 +67,20 @@ class Watches:
             self._core.attend()
 
     async def _watch_polls(self) -> None:
-        """Who does not ask for records any more makes the others wait: it leaves the group (KIP-62)."""
+        """Leave the group if the application stops polling, so that it doesn't block other members
+        (KIP-62).
+        """
         core = self._core
         seen, unchanged = -1, 0
         while True:
-            await self._engine.sleep(self._settings.max_poll_interval_s / _LOOKS)
+            await self._engine.sleep(self._settings.max_poll_interval_s / _CHECKS)
             progress = core.polls + sum(each.position or 0 for each in core.order)
             unchanged = unchanged + 1 if progress == seen and not core.is_polling else 0
             seen = progress
             if core.membership is None:
                 continue
-            if unchanged == _LOOKS:
-                log.warning("no poll within max_poll_interval_ms: out of the group until the next")
+            if unchanged == _CHECKS:
+                log.warning("no poll within max_poll_interval_ms; leaving the group until the next poll")
                 core.membership.suspend()
             elif unchanged == 0:
                 core.membership.resume()

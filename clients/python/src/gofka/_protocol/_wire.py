@@ -1,9 +1,8 @@
-"""What the generated messages are made with: lengths, strings, arrays, tagged fields.
+"""Wire primitives for the generated messages: lengths, strings, arrays and tagged fields.
 
-`write_x(w, value, flexible)` appends to a bytearray. `read_x(b, p, flexible)` answers the value and
-where the next one starts. What is not there raises IndexError, struct.error or ValueError, and
-`Message.decode` turns these into ProtocolError. Nothing is allocated for a length before as many
-bytes are there.
+`write_x(w, value, flexible)` appends to a bytearray. `read_x(b, p, flexible)` returns the value and the
+position after it. Truncated data raises IndexError, struct.error or ValueError, which `Message.decode`
+converts to ProtocolError. Lengths are checked against the available bytes before anything is allocated.
 """
 
 from __future__ import annotations
@@ -22,7 +21,7 @@ _i = _Packer(">i")
 def refuse(field: str, version: int) -> NoReturn:
     from ..errors import UnsupportedVersionError
 
-    raise UnsupportedVersionError(f"{field} cannot be sent: version {version} of the request, the newest that the broker serves, does not have it")
+    raise UnsupportedVersionError(f"{field} cannot be sent: version {version} of the request, the newest that the broker supports, lacks it")
 
 
 def write_uvarint(w: bytearray, value: int) -> None:
@@ -46,7 +45,7 @@ def read_uvarint(b: memoryview, p: int) -> Tuple[int, int]:
             if value >> 32:
                 break
             return value, p
-    raise ValueError("a varint of more than 32 bits")
+    raise ValueError("varint exceeds 32 bits")
 
 
 def write_string(w: bytearray, value: str, flexible: bool) -> None:
@@ -119,7 +118,7 @@ def write_tags(w: bytearray, tags: List[Tuple[int, bytearray]]) -> None:
 def _end(b: memoryview, p: int, size: int) -> int:
     end = p + size
     if size < 0 or end > len(b):
-        raise ValueError(f"a field of {size} bytes does not fit the {len(b) - p} that are left")
+        raise ValueError(f"invalid field length {size} with {len(b) - p} bytes left")
     return end
 
 
@@ -142,7 +141,7 @@ def read_nullable_string(b: memoryview, p: int, flexible: bool) -> Tuple[Optiona
 def read_string(b: memoryview, p: int, flexible: bool) -> Tuple[str, int]:
     value, p = read_nullable_string(b, p, flexible)
     if value is None:
-        raise ValueError("it is null, and has to be a string")
+        raise ValueError("expected a string, got null")
     return value, p
 
 
@@ -164,7 +163,7 @@ def read_nullable_bytes(
 def read_bytes(b: memoryview, p: int, flexible: bool) -> Tuple[memoryview, int]:
     value, p = read_nullable_bytes(b, p, flexible)
     if value is None:
-        raise ValueError("it is null, and has to be bytes")
+        raise ValueError("expected bytes, got null")
     return value, p
 
 
@@ -174,14 +173,14 @@ def read_nullable_count(b: memoryview, p: int, flexible: bool) -> Tuple[int, int
         return count - 1, p
     (count,) = _i.unpack_from(b, p)
     if count < -1:
-        raise ValueError(f"an array cannot have {count} elements")
+        raise ValueError(f"invalid array length {count}")
     return count, p + 4
 
 
 def read_count(b: memoryview, p: int, flexible: bool) -> Tuple[int, int]:
     count, p = read_nullable_count(b, p, flexible)
     if count < 0:
-        raise ValueError("it is null, and has to be an array")
+        raise ValueError("expected an array, got null")
     return count, p
 
 
@@ -205,19 +204,19 @@ def read_nullable_array(
 def read_present(b: memoryview, p: int) -> Tuple[bool, int]:
     mark = b[p]
     if mark not in (1, 255):
-        raise ValueError(f"the mark of a nullable struct is {mark}, which is neither present nor null")
+        raise ValueError(f"invalid marker {mark} for a nullable struct")
     return mark == 1, p + 1
 
 
 def read_tagged_present(b: memoryview, p: int) -> Tuple[bool, int]:
     mark, p = read_uvarint(b, p)
     if mark > 1:
-        raise ValueError(f"the mark of a nullable struct is {mark}, which is neither present nor null")
+        raise ValueError(f"invalid marker {mark} for a nullable struct")
     return mark == 1, p
 
 
 def read_tag(b: memoryview, p: int) -> Tuple[int, int, int]:
-    """The tag, where its field ends, and where it starts."""
+    """Return the tag, and the end and start of its field."""
     tag, p = read_uvarint(b, p)
     size, p = read_uvarint(b, p)
     return tag, _end(b, p, size), p
@@ -225,7 +224,7 @@ def read_tag(b: memoryview, p: int) -> Tuple[int, int, int]:
 
 def check_tag(p: int, end: int) -> None:
     if p != end:
-        raise ValueError("a tagged field has another length than it says")
+        raise ValueError("a tagged field's length does not match its contents")
 
 
 def skip_tags(b: memoryview, p: int) -> int:

@@ -1,1 +1,1 @@
-"""The two shells that give the core sockets and a clock: a thread of its own, or an asyncio loop."""
+"""The two shells that give the core sockets and a clock: a background thread and an asyncio event loop."""

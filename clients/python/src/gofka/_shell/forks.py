@@ -1,7 +1,4 @@
-"""Shells that a fork has left without their thread or loop, and with sockets that are the parent's.
-
-Place in the flow: both kinds of shell are noted here when they are made; in a child they are marked, and refuse.
-"""
+"""Disables shells in a forked child, which lacks their thread or loop and shares the parent's sockets."""
 
 from __future__ import annotations
 
@@ -23,7 +20,7 @@ def note(shell: "Union[ThreadShell, LoopShell]") -> None:
 
 
 def refusal() -> ForkedError:
-    return ForkedError("this client was made before the process forked")
+    return ForkedError("this client was created before the process forked")
 
 
 def _after_fork() -> None:

@@ -1,8 +1,7 @@
-"""What a program leaves behind when it ends, or drops a client, without closing it.
+"""Cleans up clients that are garbage collected, or still open at exit, without being closed.
 
-Place in the flow: both producers note themselves here when they are made. A blocking one still delivers what
-waits, for a limited time. The loop of an asyncio one has ended by then, so only the number can be told.
-A blocking consumer leaves its group.
+A blocking producer delivers its queued records, with a time limit. An asyncio producer's loop has ended
+by then, so it can only log how many records were lost. A blocking consumer leaves its group.
 """
 
 from __future__ import annotations
@@ -26,16 +25,18 @@ if TYPE_CHECKING:
 
 log = get_logger("gofka")
 
-#: So long a program that ends waits for its records; who wants to wait longer closes the producer.
+#: Time allowed for delivering records at exit. Close the producer to wait longer.
 DELIVERY_LIMIT_S = 10.0
-#: And so long for a group to hear of it.
-GOODBYE_LIMIT_S = 2.0
-#: For the client's thread, to end what the limit has cut off.
+#: Time allowed for leaving a group at exit.
+LEAVE_LIMIT_S = 2.0
+#: Extra time for the client's thread to clean up after either limit.
 GRACE_S = 1.0
 
 
 class Leftover:
-    """What a blocking producer has not delivered. Holds no producer, or none would ever be dropped."""
+    """Delivers a blocking producer's last records. Must not reference the producer, or it's never
+    collected.
+    """
 
     def __init__(self, shell: ThreadShell, core: ProducerCore) -> None:
         self._shell = shell
@@ -46,11 +47,11 @@ class Leftover:
         _watch_exit()
 
     def forget(self) -> None:
-        """The producer was closed."""
+        """Skip the cleanup, because the producer was closed."""
         _open.discard(self)
 
     def deliver(self) -> None:
-        """Begin to; answers at once, on whatever thread the producer was dropped."""
+        """Start delivering and return immediately. Safe to call from any thread."""
         if self._begun:
             return
         self._begun = True
@@ -74,7 +75,7 @@ class Leftover:
         closing = self._core.client.engine.spawn(self._core.close(DELIVERY_LIMIT_S), "last flush")
 
         def closed(_: object) -> None:
-            _tell(sum(map(_lost, waiting)), "close the producer, or use it in a `with` block")
+            _log_lost(sum(map(_lost, waiting)), "close the producer, or use it in a `with` block")
             self._end()
 
         closing.on_done(closed)
@@ -86,8 +87,11 @@ class Leftover:
 
 
 class Membership:
-    """Of a blocking consumer. Without a good-bye its group would wait for the end of its session: the same program,
-    started again, would get nothing for 45 s. Nothing is committed, as nobody knows what has been worked on."""
+    """Makes an unclosed blocking consumer leave its group.
+
+    Otherwise a restarted program would get no partitions until the old session expires (45 seconds by
+    default). Nothing is committed, because it's unknown which records were processed.
+    """
 
     def __init__(self, shell: ThreadShell, core: ConsumerCore) -> None:
         self._shell = shell
@@ -98,12 +102,12 @@ class Membership:
         _watch_exit()
 
     def forget(self) -> None:
-        """The consumer is being closed."""
+        """Skip the cleanup, because the consumer is being closed."""
         self._begun = True
         self._end()
 
     def deliver(self) -> None:
-        """Begin to leave. A thread of the program's may still be in a poll, which is not to end by an error."""
+        """Start leaving the group. The consumer stays open, so a poll on another thread doesn't fail."""
         if self._begun:
             return
         self._begun = True
@@ -116,10 +120,10 @@ class Membership:
             self._end()
 
     def wait(self, limit_s: float) -> None:
-        self._over.wait(max(0.0, min(limit_s, GOODBYE_LIMIT_S + GRACE_S)))
+        self._over.wait(max(0.0, min(limit_s, LEAVE_LIMIT_S + GRACE_S)))
 
     def drop(self) -> None:
-        """Nobody has the consumer any more: its thread ends, too."""
+        """Leave the group and stop the thread, because the consumer was garbage collected."""
         self._is_dropped = True
         self.deliver()
         if self._over.is_set():
@@ -134,7 +138,7 @@ class Membership:
         if membership is None:
             return self._end()
         leaving = self._core.engine.spawn(
-            leave_within(self._core.engine, membership, GOODBYE_LIMIT_S), "leave group"
+            leave_within(self._core.engine, membership, LEAVE_LIMIT_S), "leave group"
         )
         leaving.on_done(lambda _: self._end())
 
@@ -146,17 +150,17 @@ class Membership:
 
 
 def note_asyncio(core: ProducerCore) -> None:
-    """Tells what an asyncio producer has not delivered when it, or the program, ends."""
-    weakref.finalize(core, _tell_unsent, core.accumulator.incomplete)
+    """Log an asyncio producer's undelivered records when it's collected or the program exits."""
+    weakref.finalize(core, _log_unsent, core.accumulator.incomplete)
 
 
-#: Strongly, so that what a dropped producer left is delivered before the program ends.
+#: Strong references, so that a collected producer's records are still delivered before exit.
 _open: Set[Union[Leftover, Membership]] = set()
 _watched_pid = -1
 
 
 def _watch_exit() -> None:
-    """Once in each process: a child that `multiprocessing` made ends without `atexit`."""
+    """Register the exit hook once per process. `multiprocessing` children exit without running `atexit`."""
     global _watched_pid
     if _watched_pid == os.getpid():
         return
@@ -184,10 +188,10 @@ def _lost(batch: PendingBatch) -> int:
     return batch.count if batch.error is not None or not batch.done else 0
 
 
-def _tell_unsent(batches: Iterable[PendingBatch]) -> None:
-    _tell(sum(map(_lost, list(batches))), "await close(), or use the producer in an `async with` block")
+def _log_unsent(batches: Iterable[PendingBatch]) -> None:
+    _log_lost(sum(map(_lost, list(batches))), "await close(), or use the producer in an `async with` block")
 
 
-def _tell(lost: int, advice: str) -> None:
+def _log_lost(lost: int, advice: str) -> None:
     if lost:
-        log.warning("%d records were not delivered when their producer ended: %s", lost, advice)
+        log.warning("%d records were not delivered because their producer was never closed; %s", lost, advice)

@@ -1,7 +1,7 @@
-"""The shell of the asyncio clients: the engine runs in turns of the event loop.
+"""The shell for the asyncio clients, which runs the engine on the event loop.
 
-Place in the flow: the clients in aio/ hold a LoopShell. Everything happens on the loop it was first used
-in; from another loop or thread it raises WrongLoopError, in a forked child ForkedError.
+A LoopShell is bound to the loop where it's first used. It raises WrongLoopError on another loop or
+thread, and ForkedError in a forked child.
 """
 
 from __future__ import annotations
@@ -35,7 +35,7 @@ class LoopShell:
         forks.note(self)
 
     def attach(self) -> asyncio.AbstractEventLoop:
-        """Bind to the running loop, or make sure that it is the one."""
+        """Bind to the running loop on first use. Afterward, check that it's the same loop."""
         if self.forked:
             raise forks.refusal()
         try:
@@ -52,11 +52,11 @@ class LoopShell:
         return running
 
     def time(self) -> float:
-        """The loop's clock, in seconds."""
+        """Return the loop's time in seconds."""
         return self._loop.time() if self._loop is not None else 0.0
 
     async def run(self, make: Callable[[], Coroutine[Any, Any, T]]) -> T:
-        """Run the coroutine that `make` makes in the engine; answers what it answers."""
+        """Run the coroutine from `make` in the engine and return its result."""
         loop = self.attach()
         if self.closed:
             raise ClientClosedError("the client is closed")
@@ -86,7 +86,7 @@ class LoopShell:
         self.engine.call_soon(callback, *args)
 
     async def close(self) -> None:
-        """Drop all connections. In a forked child nothing is touched: they are the parent's."""
+        """Close all connections. Does nothing in a forked child, where they belong to the parent."""
         if self.closed or self.forked:
             return
         loop = self.attach()
@@ -152,7 +152,7 @@ class LoopShell:
                 link.fail(TlsError(f"TLS with {address}: the connection was closed"))
             else:
                 link.fail(BrokerConnectionError(f"{address}: {error}"))
-        except Exception as error:  # A name that is none, say.
+        except Exception as error:  # For example, a malformed host name.
             link.fail(BrokerConnectionError(f"{address}: {error}"))
 
     def _schedule(self) -> None:
@@ -165,7 +165,7 @@ class LoopShell:
     def _turn(self) -> None:
         if self.closed or self._loop is None:
             return
-        # What the turn itself notes is run in it.
+        # Work scheduled during this turn also runs in it.
         due = self.engine.run(self._loop.time())
         self._is_scheduled = False
         timer = self._timer
@@ -197,7 +197,7 @@ class _LoopLink(asyncio.Protocol):
         self.ended: "asyncio.Future[None]" = loop.create_future()
         shell._links.add(self)
 
-    # What the core calls.
+    # Called by the core.
 
     def write(self, data: Bytes, on_written: Optional[Callable[[], None]] = None) -> None:
         if self._closed:
@@ -231,10 +231,10 @@ class _LoopLink(asyncio.Protocol):
             self._listener.on_closed(error)
         self._over()
 
-    # What the loop calls.
+    # Called by the event loop.
 
     def connection_made(self, transport: asyncio.BaseTransport) -> None:
-        # Not by isinstance: uvloop's are none.
+        # Cast instead of checking: uvloop's transports don't subclass asyncio.Transport.
         transport = self._transport = cast(asyncio.Transport, transport)
         transport.set_write_buffer_limits(0)
         if self._closed:

@@ -1,7 +1,4 @@
-"""What a program holds of a record that it has sent with the blocking producer.
-
-Place in the flow: producer.py makes one for each record; the sender's thread settles the record's batch.
-"""
+"""The future that the blocking producer returns for each record. The sender completes it through its batch."""
 
 from __future__ import annotations
 
@@ -16,7 +13,7 @@ if TYPE_CHECKING:
 
 
 class RecordFuture:
-    """What becomes of one record. Made by :meth:`Producer.send`."""
+    """The pending result of :meth:`Producer.send`."""
 
     __slots__ = ("_batch", "_index", "_producer")
 
@@ -29,11 +26,12 @@ class RecordFuture:
         return self._batch.text_of(self._index)
 
     def get(self, timeout: Optional[float] = None) -> RecordMetadata:
-        """Wait until it is delivered, and answer where.
+        """Wait for the record to be delivered and return its metadata.
 
-        :param timeout: seconds; None waits as long as delivery_timeout_ms allows.
-        :raises GofkaError: it was not delivered.
-        :raises ClientTimeoutError: nothing is known yet.
+        :param timeout: maximum time to wait, in seconds. None waits as long as delivery_timeout_ms
+            allows.
+        :raises GofkaError: if delivery failed.
+        :raises ClientTimeoutError: if the record is still pending after the timeout.
         """
         batch, index = self._batch.leaf(self._index)
         if not batch.done:
@@ -45,12 +43,12 @@ class RecordFuture:
     result = get
 
     def done(self) -> bool:
-        """Whether it is delivered or given up."""
+        """Return True if the record has been delivered or has failed."""
         return self._batch.leaf(self._index)[0].done
 
     @property
     def is_done(self) -> bool:
-        """The same, by kafka-python's name."""
+        """The same as :meth:`done`, as a property like in kafka-python."""
         return self.done()
 
     def succeeded(self) -> bool:
@@ -62,14 +60,17 @@ class RecordFuture:
         return batch.done and batch.error is not None
 
     def exception(self, timeout: Optional[float] = None) -> Optional[GofkaError]:
-        """Wait like :meth:`get`; answers the error instead of raising it."""
+        """Wait like :meth:`get`, but return the delivery error instead of raising it. None means success."""
         batch = self._batch.leaf(self._index)[0]
         if not batch.done:
             batch = self._producer._await(self, timeout)[0]
         return batch.error
 
     def add_done_callback(self, callback: Delivery) -> RecordFuture:
-        """`callback(error, metadata)`, one of them None, on the producer's thread; at once if done."""
+        """Call `callback(error, metadata)` when the record is done. One of the arguments is None.
+
+        The callback runs on the producer's thread, or immediately if the record is already done.
+        """
         with self._producer._accumulator.lock:
             batch, index = self._batch.leaf(self._index)
             if not batch.done:
@@ -77,23 +78,23 @@ class RecordFuture:
                     batch.callbacks = []
                 batch.callbacks.append((index, callback))
                 return self
-        batch.tell(index, callback)
+        batch.run_callback(index, callback)
         return self
 
     def add_callback(self, callback: Callable[..., Any], *args: Any, **named: Any) -> RecordFuture:
-        """`callback(*args, metadata, **named)` when it is delivered, as in kafka-python."""
+        """Call `callback(*args, metadata, **named)` if the record is delivered, as in kafka-python."""
 
-        def told(error: Optional[GofkaError], metadata: Optional[RecordMetadata]) -> None:
+        def on_done(error: Optional[GofkaError], metadata: Optional[RecordMetadata]) -> None:
             if error is None:
                 callback(*args, metadata, **named)
 
-        return self.add_done_callback(told)
+        return self.add_done_callback(on_done)
 
     def add_errback(self, callback: Callable[..., Any], *args: Any, **named: Any) -> RecordFuture:
-        """`callback(*args, error, **named)` when it is given up, as in kafka-python."""
+        """Call `callback(*args, error, **named)` if the record fails, as in kafka-python."""
 
-        def told(error: Optional[GofkaError], _: Optional[RecordMetadata]) -> None:
+        def on_done(error: Optional[GofkaError], _: Optional[RecordMetadata]) -> None:
             if error is not None:
                 callback(*args, error, **named)
 
-        return self.add_done_callback(told)
+        return self.add_done_callback(on_done)

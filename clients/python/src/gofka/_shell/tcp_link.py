@@ -1,7 +1,4 @@
-"""A socket of the blocking clients.
-
-Place in the flow: a ThreadShell makes one for each connection of the core, and its selector calls it.
-"""
+"""A non-blocking socket for the blocking clients, driven by a ThreadShell's selector."""
 
 from __future__ import annotations
 
@@ -22,16 +19,17 @@ if TYPE_CHECKING:
 Bytes = Union[bytes, bytearray]
 
 READ_BYTES = 1 << 18
-#: Before the next address is tried beside one that has not answered.
+#: Delay before trying the next address in parallel with one that hasn't responded.
 NEXT_ADDRESS_S = 0.25
 _IN_PROGRESS = (errno.EINPROGRESS, errno.EWOULDBLOCK, errno.EINTR, errno.EALREADY)
 
 
 class TcpLink:
-    """A socket, perhaps with TLS.
+    """A TCP connection with optional TLS.
 
-    Tries all addresses of the name: the next one when one is refused, or has not answered for a moment. The
-    first that answers is taken (RFC 8305)."""
+    Tries each of the host's addresses, moving on when one is refused or slow, and uses the first that
+    connects (RFC 8305).
+    """
 
     def __init__(
         self, shell: ThreadShell, address: Address, listener: Listener, tls: Optional[Any]
@@ -44,9 +42,9 @@ class TcpLink:
         self._out: Deque[memoryview] = deque()
         self._written: Deque[Callable[[], None]] = deque()
         self._left: List[Tuple[Any, ...]] = []
-        #: Those on their way to an address each.
+        #: Sockets that are still connecting, one per address.
         self._trying: List[socket.socket] = []
-        self._patience: Optional[Timer] = None
+        self._next_address_timer: Optional[Timer] = None
         self._mask = 0
         self._is_open = False
         self._closed = False
@@ -85,7 +83,7 @@ class TcpLink:
     def _queue(self, data: memoryview, on_written: Optional[Callable[[], None]]) -> None:
         self._out.append(data)
         if on_written is not None:
-            # An empty piece marks the place: what stood before it is written.
+            # An empty buffer marks where to call `on_written`.
             self._out.append(memoryview(b""))
             self._written.append(on_written)
 
@@ -110,17 +108,17 @@ class TcpLink:
         self._try_next()
 
     def _try_next(self) -> None:
-        """Set out for the next address; those before it go on."""
-        if self._patience is not None:
-            self._patience.cancel()
-            self._patience = None
+        """Start connecting to the next address, without canceling earlier attempts."""
+        if self._next_address_timer is not None:
+            self._next_address_timer.cancel()
+            self._next_address_timer = None
         if self._closed:
             return
         while self._left:
             family, kind, protocol, _, where = self._left.pop(0)
             try:
                 made = socket.socket(family, kind, protocol)
-            except OSError as error:  # There is no IPv6 here, say.
+            except OSError as error:  # For example, IPv6 isn't available.
                 self._last_error = error
                 continue
             try:
@@ -138,14 +136,14 @@ class TcpLink:
             self._trying.append(made)
             self._shell._selector.register(made, selectors.EVENT_WRITE, self._on_connect)
             if self._left:
-                self._patience = self._shell.engine.call_later(NEXT_ADDRESS_S, self._try_next)
+                self._next_address_timer = self._shell.engine.call_later(NEXT_ADDRESS_S, self._try_next)
             return
         if not self._trying:
             why = self._last_error
             self.fail(BrokerConnectionError(f"{self._address}: {why}"))
 
     def _on_connect(self, _mask: int) -> None:
-        """One of those on their way has arrived, or was refused."""
+        """Handle a connection attempt that has succeeded or failed."""
         for made in list(self._trying):
             code = made.getsockopt(socket.SOL_SOCKET, socket.SO_ERROR)
             if code:
@@ -169,9 +167,9 @@ class TcpLink:
                 pass
 
     def _stop_trying(self) -> None:
-        if self._patience is not None:
-            self._patience.cancel()
-            self._patience = None
+        if self._next_address_timer is not None:
+            self._next_address_timer.cancel()
+            self._next_address_timer = None
         self._left = []
         for made in list(self._trying):
             self._forget(made)
@@ -214,7 +212,7 @@ class TcpLink:
         self._register(mask, self._on_event)
         self._listener.on_open()
 
-    # Open.
+    # Reading and writing.
 
     def _on_event(self, mask: int) -> None:
         if mask & selectors.EVENT_WRITE:
@@ -310,7 +308,7 @@ def _is_connected(made: socket.socket) -> bool:
 
 
 def would_block(error: OSError) -> bool:
-    """Also of TLS, whose module is loaded by those only who use it."""
+    """Return True for would-block errors. TLS errors are matched by name to avoid importing `ssl`."""
     if isinstance(error, (BlockingIOError, InterruptedError)):
         return True
     return type(error).__name__ in ("SSLWantReadError", "SSLWantWriteError")
@@ -319,6 +317,6 @@ def would_block(error: OSError) -> bool:
 def tls_reason(error: OSError) -> str:
     reason = getattr(error, "reason", None) or str(error) or "the connection was closed"
     if reason in ("WRONG_VERSION_NUMBER", "RECORD_LAYER_FAILURE", "PACKET_LENGTH_TOO_LONG"):
-        return f"{reason}, so this is perhaps a plaintext port"
+        return f"{reason}; this may be a plaintext port"
     verify = getattr(error, "verify_message", None)
     return f"{reason}: {verify}" if verify else str(reason)

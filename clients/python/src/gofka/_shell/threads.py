@@ -1,7 +1,6 @@
-"""The shell of the blocking clients: one thread that owns the engine and all sockets.
+"""The shell for the blocking clients: one daemon thread that owns the engine and all sockets.
 
-Place in the flow: producer.py, consumer.py and admin.py hold a ThreadShell; user threads hand it
-coroutines and callbacks, and wait. The thread starts at the first call, and is a daemon.
+Application threads submit coroutines and callbacks to it. The thread starts on the first call.
 """
 
 from __future__ import annotations
@@ -30,12 +29,12 @@ from .tcp_link import TcpLink
 T = TypeVar("T")
 log = get_logger("gofka")
 
-#: On Windows Ctrl-C does not end a wait for a lock, so there nobody waits longer at a time.
+#: On Windows, Ctrl-C doesn't interrupt a lock wait, so long waits are split into slices.
 SLICE_S = 0.5 if os.name == "nt" else threading.TIMEOUT_MAX
 
 
 def slice_of(left_s: Optional[float]) -> float:
-    """How long to wait before looking again; None: there is no limit."""
+    """Return the length of the next wait. `left_s` is None if there is no deadline."""
     return SLICE_S if left_s is None else min(left_s, SLICE_S)
 
 
@@ -57,14 +56,14 @@ class ThreadShell:
         self._stopping = False
         self._waiting: Set[_Call] = set()
         self._ident = -1
-        #: Whether the calling thread has what this one needs, because a signal has interrupted it.
+        #: Returns True in a signal handler that interrupted a caller holding a lock that this thread needs.
         self.is_interrupting: Callable[[], bool] = lambda: False
         forks.note(self)
 
-    # For user threads.
+    # Called by application threads.
 
     def post(self, callback: Callable[..., None], *args: Any) -> None:
-        """Run a callback on the shell's thread, soon."""
+        """Schedule a callback on the shell's thread."""
         if self.closed or self.forked:
             self.refuse()
         self._inbox.append((callback, args))
@@ -76,9 +75,9 @@ class ThreadShell:
     def run(
         self, make: Callable[[], Coroutine[Any, Any, T]], timeout_s: Optional[float] = None
     ) -> T:
-        """Run the coroutine that `make` makes on the shell's thread; wait for what it answers."""
+        """Run the coroutine from `make` on the shell's thread and wait for its result."""
         if threading.get_ident() == self._ident:
-            raise WrongThreadError("a blocking call on the client's own thread")
+            raise WrongThreadError("a blocking call was made on the client's own thread")
         self.check_free()
         call = _Call(self, make)
         self.post(call.start)
@@ -92,14 +91,14 @@ class ThreadShell:
             raise
         self._inbox.append((call.cancel, ()))
         self._wake()
-        raise ClientTimeoutError(f"no answer within {timeout_s:.3g} s")
+        raise ClientTimeoutError(f"timed out after {timeout_s:.3g} s")
 
     def check_free(self) -> None:
-        """:raises IllegalStateError: to wait would be to wait for ever."""
+        """Raise IllegalStateError if waiting would deadlock."""
         if self.is_interrupting():
             raise IllegalStateError(
-                "a signal handler cannot wait for the producer whose send() it has interrupted: have it note the "
-                "signal, or call close(), which then delivers when the program ends"
+                "a signal handler cannot wait for a producer whose send() it has interrupted; set a flag instead, "
+                "or call close(), which then delivers the records when the program exits"
             )
 
     def is_own_thread(self) -> bool:
@@ -110,7 +109,7 @@ class ThreadShell:
         return self._thread is not None
 
     def stop(self) -> None:
-        """Ask the thread to end; do not wait for it."""
+        """Ask the thread to stop, without waiting for it."""
         if self.forked or self._stopping:
             return
         self.closed = True
@@ -119,14 +118,14 @@ class ThreadShell:
             self._wake()
 
     def close(self, timeout_s: float = 10.0) -> None:
-        """End the thread and drop all connections."""
+        """Stop the thread and close all connections."""
         self.stop()
         thread = self._thread
         if thread is not None and not self.forked and threading.get_ident() != self._ident:
             thread.join(timeout_s)
 
     def refuse(self) -> None:
-        """Raise why it cannot be used."""
+        """Raise the error for a forked or closed shell."""
         if self.forked:
             raise forks.refusal()
         raise ClientClosedError("the client is closed")
@@ -151,7 +150,7 @@ class ThreadShell:
             try:
                 out.send(b"\0")
             except (BlockingIOError, OSError):
-                pass  # Full: it will wake; closed: it has ended.
+                pass  # Either the buffer is full, so a wakeup is pending, or the thread has exited.
 
     # On the shell's thread.
 
@@ -175,14 +174,14 @@ class ThreadShell:
         try:
             threading.Thread(target=carry_out, name=f"{self._name} work", daemon=True).start()
         except RuntimeError:
-            carry_out()  # The program is ending, and begins no more threads.
+            carry_out()  # The interpreter is exiting and can't start new threads.
         return promise
 
     def _answer(self, callback: Callable[..., None], value: Any) -> None:
         try:
             self.post(callback, value)
         except (ClientClosedError, ForkedError):
-            pass  # Nobody is there to hear it.
+            pass  # The client is gone, so drop the result.
 
     def _woken(self, _mask: int) -> None:
         try:
@@ -202,7 +201,7 @@ class ThreadShell:
                 while inbox:
                     callback, args = inbox.popleft()
                     engine.call_soon(callback, *args)
-                    # While we wait we hold on to nobody: a client that is dropped ends its thread.
+                    # Drop the references before sleeping, or an unused client would never be collected.
                     del callback, args
                 due = engine.run(monotonic())
                 self._asleep = True
@@ -215,8 +214,8 @@ class ThreadShell:
                 for key, mask in events:
                     try:
                         key.data(mask)
-                    except Exception:  # A bug of ours; it costs that connection, not the thread.
-                        log.exception("a socket's callback raised")
+                    except Exception:  # A bug here should close the connection, not kill the thread.
+                        log.exception("a socket callback raised")
                         owner = getattr(key.data, "__self__", None)
                         if isinstance(owner, TcpLink):
                             engine.call_soon(owner.fail, None)
@@ -242,7 +241,7 @@ class ThreadShell:
 
 
 class _Call:
-    """What a user thread waits for."""
+    """A call that an application thread is waiting for."""
 
     __slots__ = ("_shell", "_make", "_task", "_lock", "over")
 
@@ -287,5 +286,5 @@ class _Call:
     def result(self) -> Any:
         task = self._task
         if task is None or not task.done:
-            raise ClientClosedError("the client was closed meanwhile")
+            raise ClientClosedError("the client was closed during the call")
         return task.result()

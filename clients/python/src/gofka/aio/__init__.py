@@ -1,4 +1,4 @@
-"""The asyncio twins: the same names and options as in `gofka`, awaited.
+"""The asyncio clients. They have the same names and options as the blocking ones in `gofka`.
 
     from gofka.aio import Producer, Consumer, Admin
 """

@@ -1,11 +1,11 @@
-"""The consumer for asyncio: the names of gofka.Consumer, with ``await`` where something is waited for.
+"""The asyncio consumer. Works like gofka.Consumer, but you await the methods that block.
 
     async with Consumer("topic", group_id="readers") as consumer:
         async for record in consumer:
             print(record.offset, record.value)
 
-Place in the flow: a shell over _core/consumer.py. All happens in turns of one event loop, the one the
-consumer is first used in. What only asyncio has is written here; the rest is made from gofka/consumer.py.
+This module wraps _core/consumer.py. Everything runs on the event loop where the consumer is first used.
+Only the asyncio-specific methods are handwritten; the rest are generated from gofka/consumer.py.
 """
 
 from __future__ import annotations
@@ -42,15 +42,15 @@ __all__ = ["Consumer", "RebalanceListener"]
 
 log = get_logger("gofka.consumer")
 T = TypeVar("T")
-#: So long a poll after the other may find records without a turn for others.
-_BREATH_S = 0.005
+#: Maximum time that consecutive polls may run without yielding to the event loop.
+_YIELD_EVERY_S = 0.005
 
 
 class Consumer(ConsumerFace):
-    """Reads records, alone or in a group. To be used by one task at a time, but for :meth:`wakeup`.
+    """Reads records from Kafka, alone or as a member of a consumer group.
 
-    See :class:`gofka.Consumer`: parameters, what is answered and what is raised are the same. The methods
-    of a listener may be ``async def``.
+    Use it from one task at a time, except for :meth:`wakeup`. Parameters, results and exceptions are the
+    same as for :class:`gofka.Consumer`. Listener methods may be ``async def``.
     """
 
     __signature__ = ShownOptions("consumer_options.ConsumerOptions", "topics")
@@ -58,7 +58,7 @@ class Consumer(ConsumerFace):
 
     def __init__(self, *topics: str, **options: Unpack[ConsumerOptions]) -> None:
         settings = ConsumerSettings(options)
-        #: To be subscribed to by the first call that waits, when the loop is known.
+        #: Topics to subscribe to on the first awaited call, when the event loop is known.
         self._wanted: List[str] = topics_of(topics)
         self._closed = False
         self._shell = LoopShell()
@@ -67,10 +67,10 @@ class Consumer(ConsumerFace):
         self._listener: Optional[RebalanceListener] = None
         self._is_woken = False
         self._in_use = InUse()
-        self._breathed_at = 0.0
+        self._yielded_at = 0.0
 
     async def start(self) -> None:
-        """Begin to take part; the first poll does it otherwise."""
+        """Subscribe to the constructor's topics now. Optional: the first poll also does this."""
         self._check_open()
         if self._wanted:
             await self.subscribe(self._wanted)
@@ -88,12 +88,12 @@ class Consumer(ConsumerFace):
         await self.close()
 
     def __aiter__(self) -> AsyncIterator[ConsumerRecord]:
-        """Records one by one, for ever; until none came for consumer_timeout_ms, if that is set."""
+        """Iterate over records. Runs forever unless consumer_timeout_ms is set and passes without a record."""
         self._check_open()
         return self._records()
 
     async def __anext__(self) -> ConsumerRecord:
-        """One record. ``async for`` is much quicker."""
+        """Return the next record. ``async for`` is much faster."""
         self._check_open()
         partition = await self._next_partition()
         if partition is None:
@@ -104,23 +104,23 @@ class Consumer(ConsumerFace):
     def _now(self) -> float:
         return self._shell.attach().time()
 
-    async def _breathe(self) -> None:
-        """Others on the loop have their turns, heartbeats among them, also while there is always something to read."""
-        if time.monotonic() - self._breathed_at < _BREATH_S:
+    async def _yield_to_loop(self) -> None:
+        """Yield to the event loop so that heartbeats and other tasks run even if records are always ready."""
+        if time.monotonic() - self._yielded_at < _YIELD_EVERY_S:
             return
-        # In the first the engine is woken, in the second it runs.
+        # The first iteration wakes the engine, and the second runs it.
         for _ in range(2):
             await asyncio.sleep(0)
-        self._breathed_at = time.monotonic()
+        self._yielded_at = time.monotonic()
 
     async def _wait(self, deadline: float) -> bool:
-        """False when the time is over, or somebody has called :meth:`wakeup`."""
+        """Wait for records. Return False on timeout or after :meth:`wakeup`."""
         if self._is_woken:
             self._is_woken = False
             return False
         left = deadline - self._now()
         if left <= 0:
-            # Or whoever polls again and again would never let anything be fetched.
+            # Without this, a tight loop of poll(0) would never let the fetcher run.
             await asyncio.sleep(0)
             return False
         await self._run(lambda: self._core.wait(left, lambda: self._is_woken))
@@ -136,7 +136,7 @@ class Consumer(ConsumerFace):
             if self._core.wants_wake:
                 self._core.wake_fetcher()
 
-    async def _tell(self, gate: Gate) -> None:
+    async def _call_listener(self, gate: Gate) -> None:
         answer = listener_call(self._listener, gate.kind, gate.partitions)
         if inspect.isawaitable(answer):
             await answer
@@ -159,19 +159,19 @@ class Consumer(ConsumerFace):
         try:
             await self._leave(autocommit, 30.0 if timeout_ms is None else timeout_ms / 1000)
         except GofkaError as error:
-            log.warning("closing a consumer: %s", error)
+            log.warning("error while closing the consumer: %s", error)
         finally:
             self._core.close()
             await self._shell.close()
 
     async def stop(self) -> None:
-        """Another name of :meth:`close`, as aiokafka has it."""
+        """Alias for :meth:`close`, as in aiokafka."""
         await self.close()
 
     async def _run(
         self, make: Callable[[], Coroutine[Any, Any, T]], limit_s: Optional[float] = None
     ) -> T:
-        """:raises ClientTimeoutError: the core did not keep to its own limit."""
+        """Run a core coroutine. Raise ClientTimeoutError if it overruns its own timeout."""
         if self._wanted:
             await self.subscribe(self._wanted)
         engine = self._shell.engine
@@ -181,14 +181,14 @@ class Consumer(ConsumerFace):
         async def limited() -> T:
             task = engine.spawn(make(), "call")
             try:
-                return await engine.within(limit_s + 1.0, task, "no answer")
+                return await engine.within(limit_s + 1.0, task, "waiting for the consumer")
             except ClientTimeoutError:
                 task.cancel()
                 raise
 
         return await self._shell.run(limited)
 
-    # Below: generated by tools/asyncio_methods.py from gofka/consumer.py; not to be edited.
+    # Generated from gofka/consumer.py by tools/asyncio_methods.py. Do not edit below this line.
 
     async def subscribe(
         self,
@@ -235,9 +235,9 @@ class Consumer(ConsumerFace):
         self._check_open()
         most = self._core.settings.max_poll_records if max_records is None else max_records
         if most < 1:
-            raise ValueError("max_records has to be at least 1")
+            raise ValueError("max_records must be at least 1")
         deadline = self._now() + max(0.0, timeout_ms) / 1000
-        await self._breathe()
+        await self._yield_to_loop()
         with self._in_use:
             while True:
                 if self._core.attention:
@@ -261,7 +261,7 @@ class Consumer(ConsumerFace):
                     partition.ready_at = at
                     partition.position = record.offset + 1
                     yield record
-                    # Sought, paused, taken away, or read by a poll in between.
+                    # The loop body may have called seek, pause or poll, or the partition was revoked.
                     if core.attention or partition.ready is not records or partition.ready_at != at:
                         break
             finally:
@@ -269,7 +269,7 @@ class Consumer(ConsumerFace):
 
     async def _next_partition(self) -> Optional[AssignedPartition]:
         deadline = self._now() + self._core.settings.consumer_timeout_s
-        await self._breathe()
+        await self._yield_to_loop()
         with self._in_use:
             while not self._closed:
                 if self._is_woken:
@@ -286,13 +286,13 @@ class Consumer(ConsumerFace):
         return None
 
     async def _attend(self) -> None:
-        """Tell the listener what there is to tell."""
+        """Run the pending rebalance callbacks."""
         while True:
             gate = await self._run(self._core.next_gate)
             if gate is None:
                 return
             try:
-                await self._tell(gate)
+                await self._call_listener(gate)
             finally:
                 self._pass(gate)
 
@@ -300,7 +300,7 @@ class Consumer(ConsumerFace):
         """See :meth:`gofka.Consumer.seek`."""
         tp = partition_of(partition)
         if not isinstance(offset, int) or offset < 0:
-            raise ValueError(f"{offset!r} is not an offset")
+            raise ValueError(f"{offset!r} is not a valid offset")
         await self._run(lambda: self._core.seek(tp, offset))
 
     async def seek_to_beginning(self, *partitions: TopicPartition) -> None:
@@ -377,7 +377,7 @@ class Consumer(ConsumerFace):
     async def _leave(self, autocommit: bool, limit_s: float) -> None:
         gate = await self._run(lambda: self._core.begin_leaving(autocommit, limit_s / 2), limit_s)
         try:
-            await self._tell(gate)
+            await self._call_listener(gate)
         finally:
             self._listener = None
             await self._run(lambda: self._core.leave(limit_s / 2), limit_s)

@@ -4,7 +4,7 @@
         future = await producer.send("topic", b"value", key=b"key")
         print(await future)
 
-What only asyncio has is written here; the rest is made from gofka/producer.py.
+Only the asyncio-specific methods are handwritten; the rest are generated from gofka/producer.py.
 """
 
 from __future__ import annotations
@@ -33,7 +33,7 @@ from .._shell.leftovers import note_asyncio
 from .._shell.loop import LoopShell
 from ..records import ConsumerGroupMetadata, Header, RecordMetadata
 
-# For programs that import them from here.
+# Re-exported for programs that import these names from this module.
 from ..records import OffsetAndMetadata as OffsetAndMetadata
 from ..records import TopicPartition as TopicPartition
 
@@ -44,12 +44,12 @@ if TYPE_CHECKING:
 
 __all__ = ["Producer", "RecordFuture"]
 
-#: How much `send` takes before it lets the event loop turn.
+#: `send` yields to the event loop after queuing this many bytes.
 _YIELD_BYTES = 1 << 16
 
 
 class RecordFuture:
-    """What becomes of one record: await it for its RecordMetadata, or its error."""
+    """The pending result of a send. Await it to get the RecordMetadata or raise the error."""
 
     __slots__ = ("_batch", "_index")
 
@@ -70,56 +70,60 @@ class RecordFuture:
         return batch.metadata(index)
 
     def done(self) -> bool:
-        """Whether it is delivered or given up."""
+        """Return True if the record has been delivered or has failed."""
         return self._batch.leaf(self._index)[0].done
 
     def exception(self) -> Optional[GofkaError]:
-        """The error of a record that was given up; None while it is under way."""
+        """Return the error if the record has failed, and None otherwise."""
         return self._batch.leaf(self._index)[0].error
 
     def result(self) -> RecordMetadata:
-        """Of a record that is done.
+        """Return the record's metadata, or raise its error, without waiting.
 
-        :raises IllegalStateError: it is not.
+        :raises IllegalStateError: if the record is still pending.
         """
         batch, index = self._batch.leaf(self._index)
         if not batch.done:
-            raise IllegalStateError("the record is still under way; await it")
+            raise IllegalStateError("the record is still pending; await the future first")
         if batch.error is not None:
             raise batch.error.with_traceback(None)
         return batch.metadata(index)
 
     def add_done_callback(self, callback: Delivery) -> RecordFuture:
-        """`callback(error, metadata)`, one of them None; at once if it is done."""
+        """Call `callback(error, metadata)` when the record is done, or now if it is. One argument is None."""
         batch, index = self._batch.leaf(self._index)
         if not batch.done:
             if batch.callbacks is None:
                 batch.callbacks = []
             batch.callbacks.append((index, callback))
         else:
-            batch.tell(index, callback)
+            batch.run_callback(index, callback)
         return self
 
     async def _wait(self) -> None:
         future: "asyncio.Future[None]" = asyncio.get_running_loop().create_future()
 
-        def told(_: object, __: object) -> None:
+        def on_done(_: object, __: object) -> None:
             if not future.done():
                 future.set_result(None)
 
-        self.add_done_callback(told)
+        self.add_done_callback(on_done)
         await future
 
 
 class Producer:
-    """Sends records. Belongs to the event loop it is first used in; the same options as gofka.Producer."""
+    """Sends records to Kafka. Takes the same options as gofka.Producer.
+
+    The producer is bound to the event loop where it's first used.
+    """
 
     __signature__ = ShownOptions("producer_options.ProducerOptions")
 
     def __init__(self, **options: Unpack[ProducerOptions]) -> None:
-        """
-        :raises ConfigurationError: an option is unknown or has no legal value.
-        :raises MissingCodecError: compression_type needs a package.
+        """Create a producer.
+
+        :raises ConfigurationError: if an option is unknown or invalid.
+        :raises MissingCodecError: if compression_type needs a package that isn't installed.
         """
         self._shell = LoopShell()
         self._core = ProducerCore(self._shell, options, self._wake)
@@ -144,22 +148,22 @@ class Producer:
         timestamp_ms: Optional[int] = None,
         on_delivery: Optional[Delivery] = None,
     ) -> RecordFuture:
-        """Send one record; answers what will become of it. See gofka.Producer.send.
+        """Queue a record and return a future for its delivery. See :meth:`gofka.Producer.send`.
 
-        Waits up to max_block_ms for the metadata of a topic not used before, and for memory.
+        Waits for up to max_block_ms if the topic's metadata isn't known yet or the buffer is full.
         """
         config = self._config
         if key is not None and (config.key_serializer is not None or type(key) is not bytes):
             key = self._core.serialized(config.key_serializer, "key", key)
         if value is not None and (config.value_serializer is not None or type(value) is not bytes):
             value = self._core.serialized(config.value_serializer, "value", value)
-        told = None if headers is None else self._core.headers_of(headers)
+        pairs = None if headers is None else self._core.headers_of(headers)
         self._shell.attach()
         info = self._topics.get(topic)
         if info is None or not info.all or self._closed:
             info = await self._learn(topic)
-        if told or (len(value) if value else 0) + (len(key) if key else 0) > self._size_free:
-            self._core.check_size(key, value, told)
+        if pairs or (len(value) if value else 0) + (len(key) if key else 0) > self._size_free:
+            self._core.check_size(key, value, pairs)
         if partition is None:
             number = config.partitioner.partition(topic, key, info.all, info.available)
         else:
@@ -167,7 +171,7 @@ class Producer:
         part = self._parts.get((topic, number))
         if part is None:
             if number not in info.partitions:
-                # It may be new.
+                # The partition may have been added since the last metadata refresh.
                 await self._shell.run(lambda: self._core.client.cluster.refresh([topic]))
                 info = await self._learn(topic)
             part = self._accumulator.part(topic, self._core.pick(info, key, number))
@@ -176,9 +180,9 @@ class Producer:
         stamp = int(time.time() * 1000) if timestamp_ms is None else self._core.stamp_of(timestamp_ms)
         if self._core.transactions is not None:
             self._core.transactions.check_sending()
-        batch = self._accumulator.try_append(part, stamp, key, value, told)
+        batch = self._accumulator.try_append(part, stamp, key, value, pairs)
         if batch is None:
-            batch = await self._append_when_free(part, stamp, key, value, told)
+            batch = await self._append_when_free(part, stamp, key, value, pairs)
         index = batch.count - 1
         if on_delivery is not None:
             if batch.callbacks is None:
@@ -186,7 +190,7 @@ class Producer:
             batch.callbacks.append((index, on_delivery))
         self._since_yield += len(value) if value else 50
         if self._since_yield > _YIELD_BYTES:
-            # Nothing above waits, as a rule: others on the loop must have their turns too.
+            # The code above rarely suspends, so a send loop would starve other tasks.
             self._since_yield = 0
             await asyncio.sleep(0)
         return RecordFuture(batch, index)
@@ -201,32 +205,32 @@ class Producer:
         timestamp_ms: Optional[int] = None,
         **how: Any,
     ) -> RecordMetadata:
-        """Send one record and wait for its delivery. Takes all arguments of :meth:`send`."""
+        """Send a record and wait for its delivery. Takes the same arguments as :meth:`send`."""
         sent = await self.send(topic, value, key, headers, partition, timestamp_ms, **how)
         return await sent
 
     async def flush(self, timeout: Optional[float] = None) -> None:
-        """Send all that waits, and wait until every record is delivered or given up.
+        """Send all queued records and wait until each is delivered or has failed.
 
-        :param timeout: seconds.
-        :raises ClientTimeoutError: some are still under way.
+        :param timeout: maximum time to wait, in seconds.
+        :raises ClientTimeoutError: if records are still pending after the timeout.
         """
         self._check_open()
         await self._within(self._shell.run(self._sender.flush), timeout)
 
     async def start(self) -> Producer:
-        """Connect now instead of at the first record, as in aiokafka; need not be called."""
+        """Connect now instead of on the first send, as in aiokafka. Optional."""
         await self._shell.run(self._core.client.cluster.refresh)
         return self
 
     async def stop(self, timeout: Optional[float] = None) -> None:
-        """The same as :meth:`close`, by aiokafka's name."""
+        """Alias for :meth:`close`, as in aiokafka."""
         await self.close(timeout)
 
     async def close(self, timeout: Optional[float] = None) -> None:
-        """Deliver what waits, then end; an open transaction is aborted. May be called again.
+        """Deliver queued records and close the producer. Aborts an open transaction. Safe to call twice.
 
-        :param timeout: seconds for what waits; what is not delivered by then fails with
+        :param timeout: maximum time to wait, in seconds. Records still pending then fail with
             ClientClosedError. None waits as long as delivery_timeout_ms allows.
         """
         if self._closed or self._shell.forked:
@@ -278,7 +282,7 @@ class Producer:
             left = deadline - time.monotonic()
             if left <= 0:
                 seconds = self._config.block_s
-                raise BufferFullError(f"no room for the record within {seconds:.3g} s: {accumulator.used} bytes wait to be sent")
+                raise BufferFullError(f"the buffer is still full after {seconds:.3g} s, with {accumulator.used} bytes queued")
             accumulator.is_full = True
             self._wake()
             await self._shell.run(lambda: progress.wait(left))
@@ -288,38 +292,38 @@ class Producer:
         try:
             await asyncio.wait_for(work, timeout)
         except asyncio.TimeoutError:
-            raise ClientTimeoutError(f"not done within {timeout:.3g} s") from None
+            raise ClientTimeoutError(f"timed out after {timeout:.3g} s") from None
 
-    # Below: generated by tools/asyncio_methods.py from gofka/producer.py; not to be edited.
+    # Generated from gofka/producer.py by tools/asyncio_methods.py. Do not edit below this line.
 
     async def partitions_for(self, topic: str) -> List[int]:
-        """The partitions of a topic, which is created if the broker allows that."""
+        """Return a topic's partition numbers. Creates the topic if the broker allows it."""
         return list((await self._learn(topic)).all)
 
     def metrics(self) -> Dict[str, float]:
-        """Counters since the start, and what waits now."""
+        """Return the producer's counters and its current buffer usage."""
         numbers = dict(self._core.client.metrics)
         numbers["buffer_bytes"] = self._accumulator.used
         numbers["batches_waiting"] = len(self._accumulator.incomplete)
         return numbers
 
     async def init_transactions(self) -> None:
-        """Take over the transactional_id, and abort what its previous producer left open."""
+        """Register the transactional_id and abort any transaction that its previous producer left open."""
         await self._shell.run(self._transactions.init)
 
     async def begin_transaction(self) -> None:
-        """Begin a transaction. The first one calls :meth:`init_transactions` unless you have."""
+        """Start a transaction. Calls :meth:`init_transactions` first if needed."""
         self._check_open()
         if self._transactions.is_new:
             await self.init_transactions()
         self._transactions.begin()
 
     async def commit_transaction(self) -> None:
-        """Deliver all records and offsets of the transaction, and commit it."""
+        """Deliver the transaction's records and offsets, then commit it."""
         await self._shell.run(self._transactions.commit)
 
     async def abort_transaction(self) -> None:
-        """Give up what has not left, and have the rest skipped by read_committed consumers."""
+        """Abort the transaction. Unsent records fail, and read_committed consumers skip those already sent."""
         await self._shell.run(self._transactions.abort)
 
     async def send_offsets_to_transaction(
@@ -330,14 +334,14 @@ class Producer:
         group_id: Optional[str] = None,
         group_metadata: Union[None, str, ConsumerGroupMetadata] = None,
     ) -> None:
-        """Commit a consumer's offsets with the transaction."""
+        """Commit a consumer's offsets as part of the transaction."""
         given, metadata = offsets_of(offsets), group_of(group, group_id, group_metadata)
         transactions = self._transactions
         await self._shell.run(lambda: transactions.send_offsets(given, metadata))
 
     @asynccontextmanager
     async def transaction(self) -> AsyncIterator[Producer]:
-        """Begin a transaction and commit it after the block. Abort it if the block raises."""
+        """Run a block in a transaction. Commits when the block ends, and aborts if it raises."""
         await self.begin_transaction()
         try:
             yield self
@@ -350,13 +354,13 @@ class Producer:
     @property
     def _transactions(self) -> Transactions:
         if self._core.transactions is None:
-            raise IllegalStateError("transactions need the option transactional_id")
+            raise IllegalStateError("transactions require the transactional_id option")
         return self._core.transactions
 
     async def _learn(self, topic: str) -> TopicInfo:
         self._check_open()
         if not isinstance(topic, str) or not topic:
-            raise SerializationError(f"the topic has to be a str that is not empty, not {topic!r}")
+            raise SerializationError(f"topic must be a non-empty str, not {topic!r}")
         info = self._topics.get(topic)
         if info is not None and info.all:
             return info

@@ -1,7 +1,7 @@
-"""The admin without its thread.
+"""The admin client's logic, without I/O.
 
-Place in the flow: ``gofka.Admin`` and ``gofka.aio.Admin`` are generated from the methods of its parts by
-tools/twins.py: whatever is public here is public there.
+tools/twins.py generates ``gofka.Admin`` and ``gofka.aio.Admin`` from these classes, so every public
+coroutine and its docstring becomes public API.
 """
 
 from __future__ import annotations
@@ -13,4 +13,4 @@ from .topics import TopicsAdmin
 
 
 class AdminCore(TopicsAdmin, ConfigsAdmin, GroupsAdmin, SecurityAdmin):
-    """All parts in one."""
+    """Combines all admin operations."""

@@ -1,7 +1,4 @@
-"""What all parts of the admin's core share: how long a call may take, and what is tried again.
-
-Place in the flow: topics.py, configs.py, groups.py, security.py and cluster.py derive from it.
-"""
+"""Timeouts, retries and error handling shared by all admin operations."""
 
 from __future__ import annotations
 
@@ -11,7 +8,7 @@ from ..._errors import BrokerConnectionError, ConfigurationError, GofkaError
 from ...errors import for_code
 from .. import codes
 from ..client import GROUP, Client
-from ..options import Common, Given
+from ..options import Common, OptionReader
 from ..ports import Ports
 
 T = TypeVar("T")
@@ -21,26 +18,26 @@ _UNKNOWN_FOR_S = 2.0
 
 class AdminBase:
     def __init__(self, ports: Ports, options: Mapping[str, Any]) -> None:
-        given = Given(options)
-        self.client = Client(ports, Common(given))
-        given.end()
+        reader = OptionReader(options)
+        self.client = Client(ports, Common(reader))
+        reader.end()
         self.engine = ports.engine
 
     def close(self) -> None:
         self.client.close()
 
     def _limit(self, timeout_ms: Optional[float]) -> float:
-        """Seconds: default_api_timeout_ms if nothing is said."""
+        """Convert a timeout to seconds. None means default_api_timeout_ms."""
         if timeout_ms is None:
             return self.client.options.api_timeout_s
         if not timeout_ms > 0:
-            raise ConfigurationError(f"timeout_ms is to be more than 0, not {timeout_ms!r}")
+            raise ConfigurationError(f"timeout_ms must be greater than 0, not {timeout_ms!r}")
         return timeout_ms / 1000
 
     async def _retrying(
         self, attempt: Callable[[float], Awaitable[T]], timeout_ms: Optional[float]
     ) -> T:
-        """Tries again what may succeed later; ``attempt`` is told how many seconds are left."""
+        """Call ``attempt`` with the remaining seconds, and retry on retriable errors."""
         limit_s = self._limit(timeout_ms)
         until = self.engine.now + limit_s
         backoff = self.client.backoff()
@@ -51,7 +48,8 @@ class AdminBase:
                 pause_s = backoff.next()
                 moved = isinstance(error, BrokerConnectionError)
                 code = getattr(error, "code", None)
-                # A topic may have been made a moment ago; a name that is wrong stays so.
+                # A new topic may be unknown for a moment, but a misspelled one stays unknown, so limit the
+                # retries.
                 is_late = code == codes.UNKNOWN_TOPIC_OR_PARTITION and (
                     self.engine.now > until - limit_s + _UNKNOWN_FOR_S
                 )
@@ -65,10 +63,12 @@ class AdminBase:
         try:
             await self.client.cluster.refresh()
         except GofkaError:
-            return  # The next attempt says what is wrong.
+            return  # The next attempt reports the error.
 
     async def _coordinate(self, group_id: str, request: Any, left_s: float, **how: Any) -> Any:
-        """Ask the coordinator of a group; whoever reads the answer calls :meth:`_check_group`."""
+        """Send a request to the group's coordinator. The caller must call :meth:`_check_group` on the
+        response.
+        """
         node_id = await self.client.coordinator(group_id, GROUP)
         limit_s = min(left_s, self.client.options.request_timeout_s)
         try:
@@ -78,7 +78,7 @@ class AdminBase:
             raise
 
     def _check_group(self, group_id: str, code: int, message: Optional[str] = None) -> None:
-        """Raise what the coordinator answered, unless it is 0."""
+        """Raise the coordinator's error, if any. Forget the coordinator if it has moved."""
         if code in codes.COORDINATOR_MOVED:
             self.client.forget_coordinator(group_id, GROUP)
         if code:
@@ -97,7 +97,7 @@ def outcome(code: int, message: Optional[str], about: str) -> Optional[GofkaErro
 
 
 def first_error(outcomes: Mapping[K, Optional[GofkaError]], raise_errors: bool) -> Dict[K, Optional[GofkaError]]:
-    """The outcomes themselves, or the first error among them."""
+    """Return the outcomes, or raise the first error among them if `raise_errors` is set."""
     if raise_errors:
         for error in outcomes.values():
             if error is not None:
@@ -105,8 +105,8 @@ def first_error(outcomes: Mapping[K, Optional[GofkaError]], raise_errors: bool) 
     return dict(outcomes)
 
 
-def retry_if_all_passing(outcomes: Mapping[K, Optional[GofkaError]]) -> None:
-    """When nothing was done, and that for a reason that passes, all of it may be tried again."""
+def raise_if_all_retriable(outcomes: Mapping[K, Optional[GofkaError]]) -> None:
+    """Raise if every item failed with a retriable error, so that the whole request is retried."""
     errors = [error for error in outcomes.values()]
     if errors and all(error is not None and error.retriable for error in errors):
         raise errors[0] or AssertionError

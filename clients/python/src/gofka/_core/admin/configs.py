@@ -1,7 +1,4 @@
-"""Configs of topics, brokers and groups; and the cluster as a whole.
-
-Place in the flow: a part of the admin's core. A broker's own configs are asked of that broker.
-"""
+"""Admin operations for configs and the cluster. Requests for a broker's own configs go to that broker."""
 
 from __future__ import annotations
 
@@ -14,7 +11,7 @@ from ..._protocol.describe_log_dirs import DescribeLogDirsRequest
 from ..._protocol.incremental_alter_configs import IncrementalAlterConfigsRequest
 from ...errors import UnsupportedVersionError, for_code
 from ...records import TopicPartition
-from .base import AdminBase, first_error, outcome, retry_if_all_passing
+from .base import AdminBase, first_error, outcome, raise_if_all_retriable
 from .types import (
     AlterConfigOp,
     BrokerDescription,
@@ -38,9 +35,9 @@ class ConfigsAdmin(AdminBase):
         include_synonyms: bool = False,
         timeout_ms: Optional[float] = None,
     ) -> Dict[ResourceKey, Dict[str, ConfigEntry]]:
-        """All configs of these resources, or those that ``ConfigResource.configs`` names.
+        """Return the configs of these resources. Set ``ConfigResource.configs`` to request only some.
 
-        :raises UnknownTopicOrPartitionError: and others: there is no such resource.
+        :raises GofkaError: if a resource doesn't exist, for example UnknownTopicOrPartitionError.
         """
         found: Dict[ResourceKey, Dict[str, ConfigEntry]] = {}
         for node_id, resources in _by_node(config_resources).items():
@@ -70,10 +67,10 @@ class ConfigsAdmin(AdminBase):
         timeout_ms: Optional[float] = None,
         raise_errors: bool = True,
     ) -> Dict[ResourceKey, Optional[GofkaError]]:
-        """Change what ``ConfigResource.configs`` says; all else stays (KIP-339).
+        """Apply the changes in each ``ConfigResource.configs``. Other configs keep their values (KIP-339).
 
-        :param raise_errors: raise the first error instead of answering an error (or None) for each.
-        :raises InvalidConfigError: and others: a name or value is wrong.
+        :param raise_errors: raise the first error. If False, return an error or None for each resource.
+        :raises GofkaError: if a name or value is invalid, for example InvalidConfigError.
         """
         outcomes: Dict[ResourceKey, Optional[GofkaError]] = {}
         for node_id, resources in _by_node(config_resources).items():
@@ -87,17 +84,17 @@ class ConfigsAdmin(AdminBase):
                 validate_only=validate_only,
             )
             answer = await self._ask_node(node_id, request, timeout_ms)
-            told = {
+            results = {
                 (ConfigResourceType(each.resource_type), each.resource_name): outcome(
                     each.error_code, each.error_message, each.resource_name
                 )
                 for each in answer.responses
             }
-            outcomes.update(told)
+            outcomes.update(results)
         return first_error(outcomes, raise_errors)
 
     async def _ask_node(self, node_id: Optional[int], request, timeout_ms: Optional[float]):  # type: ignore[no-untyped-def]
-        """None: whoever answers for the cluster."""
+        """Send a config request to a node, or to the controller if `node_id` is None."""
 
         async def attempt(left_s: float):  # type: ignore[no-untyped-def]
             limit_s = self._request_s(left_s)
@@ -112,15 +109,15 @@ class ConfigsAdmin(AdminBase):
                 place: outcome(each.error_code, each.error_message, each.resource_name)
                 for place, each in enumerate(results)
             }
-            retry_if_all_passing(outcomes)
+            raise_if_all_retriable(outcomes)
             return answer
 
         return await self._retrying(attempt, timeout_ms)
 
-    # ------------------------------------------------------------ the cluster
+    # The cluster.
 
     async def describe_cluster(self, timeout_ms: Optional[float] = None) -> ClusterDescription:
-        """Its id, its brokers, and the controller as far as clients are told of it."""
+        """Return the cluster's id, its brokers, and the controller id that it advertises to clients."""
 
         async def attempt(left_s: float) -> ClusterDescription:
             limit_s = self._request_s(left_s)
@@ -150,7 +147,7 @@ class ConfigsAdmin(AdminBase):
         brokers: Optional[Sequence[int]] = None,
         timeout_ms: Optional[float] = None,
     ) -> List[LogDirDescription]:
-        """Where these brokers, or all, keep their data, and how much of each partition."""
+        """Return the log directories of these brokers, with partition sizes. Defaults to all brokers."""
 
         async def attempt(left_s: float) -> List[LogDirDescription]:
             found = []
@@ -194,8 +191,8 @@ def _changes(
     changes = []
     for name, change in configs.items():
         op, value = change if isinstance(change, tuple) else (AlterConfigOp.SET, change)
-        told = None if op == AlterConfigOp.DELETE or value is None else str(value)
-        changes.append(IncrementalAlterConfigsRequest.Resource.Config(name, int(op), told))
+        text = None if op == AlterConfigOp.DELETE or value is None else str(value)
+        changes.append(IncrementalAlterConfigsRequest.Resource.Config(name, int(op), text))
     return changes
 
 
@@ -203,12 +200,12 @@ def _source(number: int) -> ConfigSource:
     return ConfigSource(number) if number in ConfigSource._value2member_map_ else ConfigSource.UNKNOWN
 
 
-def _entry(told: DescribeConfigsResponse.Result.Config) -> ConfigEntry:
+def _entry(config: DescribeConfigsResponse.Result.Config) -> ConfigEntry:
     return ConfigEntry(
-        told.name,
-        told.value,
-        _source(told.config_source),
-        told.read_only,
-        told.is_sensitive,
-        [(each.name, each.value, _source(each.source)) for each in told.synonyms],
+        config.name,
+        config.value,
+        _source(config.config_source),
+        config.read_only,
+        config.is_sensitive,
+        [(each.name, each.value, _source(each.source)) for each in config.synonyms],
     )

@@ -1,7 +1,4 @@
-"""Groups, their members and their offsets.
-
-Place in the flow: a part of the admin's core. Groups are asked of their coordinators.
-"""
+"""Admin operations for groups, their members and their offsets. Requests go to the group's coordinator."""
 
 from __future__ import annotations
 
@@ -43,10 +40,10 @@ class GroupsAdmin(AdminBase):
         types_filter: Sequence[str] = (),
         timeout_ms: Optional[float] = None,
     ) -> List[GroupListing]:
-        """All groups of the cluster.
+        """Return the cluster's groups, sorted by id.
 
-        :param states_filter: such as ``"Stable"``, ``"Empty"``.
-        :param types_filter: ``"classic"``, ``"consumer"``.
+        :param states_filter: only groups in these states, such as ``"Stable"`` or ``"Empty"``.
+        :param types_filter: only groups of these types: ``"classic"`` or ``"consumer"``.
         """
 
         async def attempt(left_s: float) -> List[GroupListing]:
@@ -70,7 +67,7 @@ class GroupsAdmin(AdminBase):
     async def describe_groups(
         self, group_ids: Sequence[str], timeout_ms: Optional[float] = None
     ) -> Dict[str, GroupDescription]:
-        """State and members of groups, of either protocol. One that there is not is "Dead"."""
+        """Return the state and members of groups of either protocol. An unknown group has the state "Dead"."""
         names = [group_ids] if isinstance(group_ids, str) else group_ids
         found = {}
         for group_id in names:
@@ -84,21 +81,21 @@ class GroupsAdmin(AdminBase):
                 answer = await self._coordinate(group_id, request, left_s)
             except UnsupportedVersionError:
                 return await self._describe_classic(group_id, left_s)
-            told = answer.groups[0]
-            if told.error_code in _NO_SUCH_GROUP:
+            group = answer.groups[0]
+            if group.error_code in _NO_SUCH_GROUP:
                 return await self._describe_classic(group_id, left_s)
-            self._check_group(group_id, told.error_code, told.error_message)
-            return _modern(told)
+            self._check_group(group_id, group.error_code, group.error_message)
+            return _modern(group)
 
         return await self._retrying(attempt, timeout_ms)
 
     async def _describe_classic(self, group_id: str, left_s: float) -> GroupDescription:
         answer = await self._coordinate(group_id, DescribeGroupsRequest([group_id]), left_s)
-        told = answer.groups[0]
-        if told.error_code == codes.GROUP_ID_NOT_FOUND:
+        group = answer.groups[0]
+        if group.error_code == codes.GROUP_ID_NOT_FOUND:
             return GroupDescription(group_id, "", "Dead", "", "", [])
-        self._check_group(group_id, told.error_code, told.error_message)
-        return _classic(told)
+        self._check_group(group_id, group.error_code, group.error_message)
+        return _classic(group)
 
     async def delete_groups(
         self,
@@ -106,11 +103,11 @@ class GroupsAdmin(AdminBase):
         timeout_ms: Optional[float] = None,
         raise_errors: bool = True,
     ) -> Dict[str, Optional[GofkaError]]:
-        """Delete groups that have no members, with their offsets.
+        """Delete empty groups and their offsets.
 
-        :param raise_errors: raise the first error instead of answering an error (or None) for each.
-        :raises NonEmptyGroupError: it has members.
-        :raises GroupIdNotFoundError: there is no such group.
+        :param raise_errors: raise the first error. If False, return an error or None for each group.
+        :raises NonEmptyGroupError: if a group has members.
+        :raises GroupIdNotFoundError: if a group doesn't exist.
         """
         outcomes: Dict[str, Optional[GofkaError]] = {}
         for group_id in [group_ids] if isinstance(group_ids, str) else group_ids:
@@ -133,9 +130,9 @@ class GroupsAdmin(AdminBase):
         members: Sequence[MemberToRemove],
         timeout_ms: Optional[float] = None,
     ) -> None:
-        """Throw members out; static ones by their instance id.
+        """Remove members from a group. Identify static members by their instance id.
 
-        :raises UnknownMemberIdError: there is no such member.
+        :raises UnknownMemberIdError: if a member doesn't exist.
         """
 
         async def attempt(left_s: float) -> None:
@@ -156,7 +153,7 @@ class GroupsAdmin(AdminBase):
 
         await self._retrying(attempt, timeout_ms)
 
-    # ------------------------------------------------------------ offsets
+    # Offsets.
 
     async def list_group_offsets(
         self,
@@ -165,9 +162,9 @@ class GroupsAdmin(AdminBase):
         require_stable: bool = False,
         timeout_ms: Optional[float] = None,
     ) -> Offsets:
-        """What a group has committed: of these partitions, or all of it.
+        """Return a group's committed offsets for these partitions. Defaults to all partitions.
 
-        :param require_stable: wait for transactions that are about to commit offsets.
+        :param require_stable: wait for transactions with pending offset commits to finish.
         """
 
         async def attempt(left_s: float) -> Offsets:
@@ -178,10 +175,10 @@ class GroupsAdmin(AdminBase):
             request = _offset_fetch(group_id, partitions, version, require_stable)
             how = {"max_version": version, "min_version": 2 if partitions is None else None}
             answer = await self._coordinate(group_id, request, left_s, **how)
-            told: Any = answer.groups[0] if version >= _BATCHED_FROM else answer
-            self._check_group(group_id, told.error_code)
+            group: Any = answer.groups[0] if version >= _BATCHED_FROM else answer
+            self._check_group(group_id, group.error_code)
             found: Offsets = {}
-            for topic in told.topics:
+            for topic in group.topics:
                 for each in topic.partitions:
                     self._check_group(group_id, each.error_code)
                     if each.committed_offset >= 0:
@@ -199,9 +196,9 @@ class GroupsAdmin(AdminBase):
         timeout_ms: Optional[float] = None,
         raise_errors: bool = True,
     ) -> Dict[TopicPartition, Optional[GofkaError]]:
-        """Commit for a group that has no members, from outside of it.
+        """Set the committed offsets of an empty group.
 
-        :raises UnknownMemberIdError: it has members.
+        :raises UnknownMemberIdError: if the group has members.
         """
         wanted = offsets_of(offsets)
 
@@ -238,9 +235,9 @@ class GroupsAdmin(AdminBase):
         timeout_ms: Optional[float] = None,
         raise_errors: bool = True,
     ) -> Dict[TopicPartition, Optional[GofkaError]]:
-        """Forget what a group has committed of these partitions.
+        """Delete a group's committed offsets for these partitions.
 
-        :raises GroupSubscribedToTopicError: its members read that topic.
+        :raises GroupSubscribedToTopicError: if the group's members are subscribed to the topic.
         """
 
         async def attempt(left_s: float) -> Dict[TopicPartition, Optional[GofkaError]]:
@@ -299,7 +296,7 @@ def _committing(
     )
 
 
-def _modern(told: ConsumerGroupDescribeResponse.Group) -> GroupDescription:
+def _modern(group: ConsumerGroupDescribeResponse.Group) -> GroupDescription:
     members = [
         MemberDescription(
             each.member_id,
@@ -314,20 +311,20 @@ def _modern(told: ConsumerGroupDescribeResponse.Group) -> GroupDescription:
                 for partition in topic.partitions
             ],
         )
-        for each in told.members
+        for each in group.members
     ]
     return GroupDescription(
-        told.group_id, "consumer", told.group_state, "consumer", told.assignor_name, members
+        group.group_id, "consumer", group.group_state, "consumer", group.assignor_name, members
     )
 
 
-def _classic(told: DescribeGroupsResponse.Group) -> GroupDescription:
+def _classic(group: DescribeGroupsResponse.Group) -> GroupDescription:
     members = []
-    for each in told.members:
+    for each in group.members:
         try:
             assignment = read_assignment(each.member_assignment)
         except ProtocolError:
-            # Groups of others than consumers put there what they like.
+            # Groups that aren't consumer groups use their own assignment formats.
             assignment = []
         members.append(
             MemberDescription(
@@ -339,5 +336,5 @@ def _classic(told: DescribeGroupsResponse.Group) -> GroupDescription:
             )
         )
     return GroupDescription(
-        told.group_id, "classic", told.group_state, told.protocol_type, told.protocol_data, members
+        group.group_id, "classic", group.group_state, group.protocol_type, group.protocol_data, members
     )

@@ -1,7 +1,4 @@
-"""ACLs, and the users of SASL/SCRAM.
-
-Place in the flow: a part of the admin's core, asked of the controller.
-"""
+"""Admin operations for ACLs and SCRAM users."""
 
 from __future__ import annotations
 
@@ -43,10 +40,10 @@ class SecurityAdmin(AdminBase):
         timeout_ms: Optional[float] = None,
         raise_errors: bool = True,
     ) -> Dict[ACL, Optional[GofkaError]]:
-        """Add ACLs; one that there is already stays.
+        """Create ACLs. Existing ones are left unchanged.
 
-        :param raise_errors: raise the first error instead of answering an error (or None) for each.
-        :raises SecurityDisabledError: the cluster has no authorizer.
+        :param raise_errors: raise the first error. If False, return an error or None for each ACL.
+        :raises SecurityDisabledError: if the cluster has no authorizer.
         """
 
         async def attempt(left_s: float) -> Dict[ACL, Optional[GofkaError]]:
@@ -62,9 +59,9 @@ class SecurityAdmin(AdminBase):
     async def describe_acls(
         self, acl_filter: ACLFilter = ACLFilter(), timeout_ms: Optional[float] = None
     ) -> List[ACL]:
-        """ACLs that match.
+        """Return the ACLs that match a filter.
 
-        :raises SecurityDisabledError: the cluster has no authorizer.
+        :raises SecurityDisabledError: if the cluster has no authorizer.
         """
 
         async def attempt(left_s: float) -> List[ACL]:
@@ -95,9 +92,9 @@ class SecurityAdmin(AdminBase):
     async def delete_acls(
         self, acl_filters: Sequence[ACLFilter], timeout_ms: Optional[float] = None
     ) -> List[ACL]:
-        """Delete all ACLs that match any of these; answers them.
+        """Delete and return the ACLs that match any of the filters.
 
-        :raises SecurityDisabledError: the cluster has no authorizer.
+        :raises SecurityDisabledError: if the cluster has no authorizer.
         """
 
         async def attempt(left_s: float) -> List[ACL]:
@@ -133,14 +130,14 @@ class SecurityAdmin(AdminBase):
 
         return await self._retrying(attempt, timeout_ms)
 
-    # ------------------------------------------------------------ users
+    # Users.
 
     async def describe_user_scram_credentials(
         self, users: Optional[Sequence[str]] = None, timeout_ms: Optional[float] = None
     ) -> Dict[str, List[ScramCredentialInfo]]:
-        """Mechanisms and iterations of these users, or of all; never what a password comes to.
+        """Return each user's SCRAM mechanisms and iteration counts, but no secrets. Defaults to all users.
 
-        :raises ResourceNotFoundError: there is no such user.
+        :raises ResourceNotFoundError: if a user doesn't exist.
         """
 
         async def attempt(left_s: float) -> Dict[str, List[ScramCredentialInfo]]:
@@ -170,11 +167,11 @@ class SecurityAdmin(AdminBase):
         timeout_ms: Optional[float] = None,
         raise_errors: bool = True,
     ) -> Dict[str, Optional[GofkaError]]:
-        """Set and delete users' passwords.
+        """Set or delete users' SCRAM credentials.
 
-        :param raise_errors: raise the first error instead of answering an error (or None) for each user.
-        :raises ConfigurationError: iterations outside 4096 to 1,000,000.
-        :raises ResourceNotFoundError: what is to be deleted is not there.
+        :param raise_errors: raise the first error. If False, return an error or None for each user.
+        :raises ConfigurationError: if the iteration count isn't between 4,096 and 1,000,000.
+        :raises ResourceNotFoundError: if a credential to delete doesn't exist.
         """
         upsertions = [_upsertion(each) for each in alterations if _is_upsertion(each)]
         deletions = [
@@ -227,7 +224,7 @@ def _upsertion(given: ScramAlteration) -> AlterUserScramCredentialsRequest.Upser
     assert isinstance(given, UserScramCredentialUpsertion)
     if not ITERATIONS_MIN <= given.iterations <= ITERATIONS_MAX:
         raise ConfigurationError(
-            f"iterations are {ITERATIONS_MIN} to {ITERATIONS_MAX}, not {given.iterations}"
+            f"iterations must be between {ITERATIONS_MIN} and {ITERATIONS_MAX}, not {given.iterations}"
         )
     salt = given.salt if given.salt is not None else secrets.token_bytes(32)
     digest = _DIGESTS[ScramMechanism(given.mechanism)]

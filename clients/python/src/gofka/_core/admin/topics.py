@@ -1,7 +1,4 @@
-"""Topics, their partitions, and their records.
-
-Place in the flow: a part of the admin's core. Topics are asked of the controller, records of leaders.
-"""
+"""Admin operations for topics, partitions and records."""
 
 from __future__ import annotations
 
@@ -17,7 +14,7 @@ from ...errors import for_code
 from ...records import OffsetAndTimestamp, TopicPartition
 from .. import codes
 from ..list_offsets import list_offsets
-from .base import AdminBase, first_error, outcome, retry_if_all_passing
+from .base import AdminBase, first_error, outcome, raise_if_all_retriable
 from .types import NewPartitions, NewTopic, OffsetSpec, PartitionDescription, TopicDescription
 
 _IDS_FROM = 6
@@ -32,13 +29,13 @@ class TopicsAdmin(AdminBase):
         validate_only: bool = False,
         raise_errors: bool = True,
     ) -> Dict[str, Optional[GofkaError]]:
-        """Make topics; a plain name is one with the broker's defaults.
+        """Create topics. Pass a name instead of a NewTopic to use the broker's defaults.
 
-        :param timeout_ms: for all of it; default_api_timeout_ms if nothing is said.
-        :param validate_only: only say whether it could be done.
-        :param raise_errors: raise the first error instead of answering an error (or None) for each name.
-        :raises TopicAlreadyExistsError: and others. What is tried again after a broken connection may say
-            so of a topic that this call has made.
+        :param timeout_ms: timeout for the whole call. Defaults to default_api_timeout_ms.
+        :param validate_only: check the request without creating anything.
+        :param raise_errors: raise the first error. If False, return an error or None for each topic.
+        :raises TopicAlreadyExistsError: if a topic exists. A retry after a broken connection can raise
+            this for a topic that the same call created.
         """
         topics = [NewTopic(each) if isinstance(each, str) else each for each in new_topics]
 
@@ -61,7 +58,7 @@ class TopicsAdmin(AdminBase):
                 each.name: outcome(each.error_code, each.error_message, f"topic {each.name!r}")
                 for each in answer.topics
             }
-            retry_if_all_passing(found)
+            raise_if_all_retriable(found)
             return found
 
         return first_error(await self._retrying(attempt, timeout_ms), raise_errors)
@@ -72,10 +69,10 @@ class TopicsAdmin(AdminBase):
         timeout_ms: Optional[float] = None,
         raise_errors: bool = True,
     ) -> Dict[str, Optional[GofkaError]]:
-        """Delete topics with all that is in them.
+        """Delete topics and all their records.
 
-        :param raise_errors: raise the first error instead of answering an error (or None) for each name.
-        :raises UnknownTopicOrPartitionError: there is no such topic, and has not been for 2 s.
+        :param raise_errors: raise the first error. If False, return an error or None for each topic.
+        :raises UnknownTopicOrPartitionError: if a topic doesn't exist, after retrying for two seconds.
         """
         names = [topics] if isinstance(topics, str) else list(topics)
 
@@ -96,7 +93,7 @@ class TopicsAdmin(AdminBase):
                 each.name or "": outcome(each.error_code, each.error_message, f"topic {each.name!r}")
                 for each in answer.responses
             }
-            retry_if_all_passing(found)
+            raise_if_all_retriable(found)
             return found
 
         return first_error(await self._retrying(attempt, timeout_ms), raise_errors)
@@ -108,10 +105,10 @@ class TopicsAdmin(AdminBase):
         validate_only: bool = False,
         raise_errors: bool = True,
     ) -> Dict[str, Optional[GofkaError]]:
-        """Give topics more partitions; keys may go elsewhere from then on.
+        """Add partitions to topics. Keys may map to different partitions afterward.
 
-        :param topic_partitions: how many each is to have in all.
-        :raises InvalidPartitionsError: it has as many, or more.
+        :param topic_partitions: the new total number of partitions for each topic.
+        :raises InvalidPartitionsError: if a topic already has at least that many.
         """
         counts = {
             name: NewPartitions(each) if isinstance(each, int) else each
@@ -129,22 +126,22 @@ class TopicsAdmin(AdminBase):
                 each.name: outcome(each.error_code, each.error_message, f"topic {each.name!r}")
                 for each in answer.results
             }
-            retry_if_all_passing(found)
+            raise_if_all_retriable(found)
             return found
 
         return first_error(await self._retrying(attempt, timeout_ms), raise_errors)
 
     async def list_topics(self, timeout_ms: Optional[float] = None) -> List[str]:
-        """Names of all topics that may be seen, Kafka's own among them."""
+        """Return the names of all topics that this client is allowed to see, including internal ones."""
         answer = await self._metadata(None, timeout_ms)
         return sorted(each.name for each in answer.topics if each.name)
 
     async def describe_topics(
         self, topics: Optional[Sequence[str]] = None, timeout_ms: Optional[float] = None
     ) -> List[TopicDescription]:
-        """Partitions, leaders and replicas of these topics, or of all.
+        """Return the partitions, leaders and replicas of these topics. Defaults to all topics.
 
-        :raises UnknownTopicOrPartitionError: there is no such topic.
+        :raises UnknownTopicOrPartitionError: if a topic doesn't exist.
         """
         names = [topics] if isinstance(topics, str) else topics
         answer = await self._metadata(names, timeout_ms)
@@ -157,9 +154,9 @@ class TopicsAdmin(AdminBase):
     async def wait_for_topics(
         self, topics: Sequence[str], timeout_ms: Optional[float] = None
     ) -> None:
-        """Return when all of them are there and have leaders.
+        """Wait until these topics exist and all their partitions have leaders.
 
-        :raises ClientTimeoutError: they are not, in time.
+        :raises ClientTimeoutError: if they aren't ready within the timeout.
         """
         names = [topics] if isinstance(topics, str) else list(topics)
         limit_s = self._limit(timeout_ms)
@@ -172,7 +169,7 @@ class TopicsAdmin(AdminBase):
             pause_s = backoff.next()
             if self.engine.now + pause_s >= until:
                 missing = [each.name for each in answer.topics if not _has_leaders(each)]
-                raise ClientTimeoutError(f"no leaders of {missing} within {limit_s:.3g} s")
+                raise ClientTimeoutError(f"topics {missing} still have no leaders after {limit_s:.3g} s")
             await self.engine.sleep(pause_s)
 
     async def _metadata(
@@ -192,11 +189,11 @@ class TopicsAdmin(AdminBase):
         records_to_delete: Mapping[TopicPartition, int],
         timeout_ms: Optional[float] = None,
     ) -> Dict[TopicPartition, int]:
-        """Delete what lies before an offset of each partition; -1: all that is there.
+        """Delete each partition's records before an offset, and return the new start offsets.
 
-        Answers the first offset of each from now on.
+        Use the offset -1 to delete all records.
 
-        :raises OffsetOutOfRangeError: the offset lies behind the end.
+        :raises OffsetOutOfRangeError: if an offset is past the end of its partition.
         """
         left = {TopicPartition(*tp): offset for tp, offset in records_to_delete.items()}
         found: Dict[TopicPartition, int] = {}
@@ -216,11 +213,11 @@ class TopicsAdmin(AdminBase):
                     node_id, request, timeout_s=self._request_s(left_s)
                 )
                 for topic in answer.topics:
-                    for told in topic.partitions:
-                        tp = TopicPartition(topic.name, told.partition_index)
-                        if told.error_code:
-                            raise for_code(told.error_code, f"{tp.topic}-{tp.partition}")
-                        found[tp] = told.low_watermark
+                    for result in topic.partitions:
+                        tp = TopicPartition(topic.name, result.partition_index)
+                        if result.error_code:
+                            raise for_code(result.error_code, f"{tp.topic}-{tp.partition}")
+                        found[tp] = result.low_watermark
                         left.pop(tp, None)
             return found
 
@@ -244,12 +241,14 @@ class TopicsAdmin(AdminBase):
         isolation_level: str = "read_uncommitted",
         timeout_ms: Optional[float] = None,
     ) -> Dict[TopicPartition, OffsetAndTimestamp]:
-        """Offsets of partitions: of a time in ms since 1970, or of an :class:`OffsetSpec`.
+        """Look up partition offsets by :class:`OffsetSpec` or by timestamp (milliseconds since the Unix
+        epoch).
 
-        The offset is -1 where no record is as late. The timestamp is -1 but for times.
+        The offset is -1 if no record is at or after the timestamp. The returned timestamp is -1 for
+        EARLIEST and LATEST.
         """
         if isolation_level not in ("read_uncommitted", "read_committed"):
-            raise ConfigurationError(f"isolation_level {isolation_level!r}")
+            raise ConfigurationError(f"isolation_level must be read_uncommitted or read_committed, not {isolation_level!r}")
         times = {TopicPartition(*tp): int(spec) for tp, spec in topic_partition_specs.items()}
         committed = isolation_level == "read_committed"
         return await list_offsets(self.client, times, self._limit(timeout_ms), committed)

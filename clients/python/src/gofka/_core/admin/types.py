@@ -1,7 +1,6 @@
-"""What the admin takes and answers. Names are kafka-python's where it has them.
+"""Argument and result types of the admin client. Import them from ``gofka.admin``.
 
-Place in the flow: the admin's parts build requests of these and turn answers into them; applications
-import them from ``gofka.admin``.
+Names match kafka-python's where it has an equivalent.
 """
 
 from __future__ import annotations
@@ -13,8 +12,11 @@ from ...records import OffsetAndMetadata, TopicPartition
 
 
 class NewTopic(NamedTuple):
-    """A topic to be made. -1: as the broker is set. ``replica_assignments``: broker ids by partition,
-    instead of the two numbers."""
+    """A topic to create.
+
+    -1 selects the broker's default. ``replica_assignments`` maps partitions to broker ids, and replaces
+    ``num_partitions`` and ``replication_factor``.
+    """
 
     name: str
     num_partitions: int = -1
@@ -24,14 +26,14 @@ class NewTopic(NamedTuple):
 
 
 class NewPartitions(NamedTuple):
-    """How many partitions a topic is to have; broker ids of each new one, if they matter."""
+    """A topic's new total partition count and, optionally, the broker ids for each new partition."""
 
     total_count: int
     new_assignments: Optional[Sequence[Sequence[int]]] = None
 
 
 class PartitionDescription(NamedTuple):
-    """``leader`` is None when there is none. Lists are of broker ids."""
+    """A partition's leader and replicas, as broker ids. ``leader`` is None if there is no leader."""
 
     partition: int
     leader: Optional[int]
@@ -42,7 +44,7 @@ class PartitionDescription(NamedTuple):
 
 
 class TopicDescription(NamedTuple):
-    """``topic_id``: 32 hexadecimal digits, or empty for old brokers."""
+    """A topic and its partitions. ``topic_id`` is 32 hex digits, or empty on brokers without topic ids."""
 
     name: str
     topic_id: str
@@ -64,7 +66,7 @@ class ClusterDescription(NamedTuple):
 
 
 class LogDirDescription(NamedTuple):
-    """Sizes in bytes; -1 where the broker does not tell."""
+    """A broker's log directory. Sizes are in bytes, or -1 if the broker doesn't report them."""
 
     broker_id: int
     path: str
@@ -92,8 +94,11 @@ ConfigChange = Union[str, Tuple[Union[AlterConfigOp, int], Optional[str]]]
 
 
 class ConfigResource:
-    """What has configs. ``configs``: names to values when altering, where a pair ``(op, value)`` deletes,
-    appends or subtracts; names to be told when describing, all when None."""
+    """A topic, broker or other resource that has configs.
+
+    For ``alter_configs``, ``configs`` maps names to new values, or to ``(op, value)`` pairs to delete,
+    append or subtract. For ``describe_configs``, its keys are the names to return; None returns all.
+    """
 
     def __init__(
         self,
@@ -129,7 +134,10 @@ class ConfigSource(IntEnum):
 
 
 class ConfigEntry(NamedTuple):
-    """``value`` is None when it is a secret. ``synonyms``: where it comes from, with values, best first."""
+    """A config and its value, which is None if it's sensitive.
+
+    ``synonyms`` lists the (name, value, source) of each setting that applies, highest precedence first.
+    """
 
     name: str
     value: Optional[str]
@@ -144,7 +152,10 @@ class ConfigEntry(NamedTuple):
 
 
 class GroupListing(NamedTuple):
-    """``group_type``: "classic" or "consumer"; empty for old brokers, as ``state`` is."""
+    """A group in ``list_groups``.
+
+    ``group_type`` is "classic" or "consumer". Older brokers leave ``group_type`` and ``state`` empty.
+    """
 
     group_id: str
     protocol_type: str
@@ -161,7 +172,7 @@ class MemberDescription(NamedTuple):
 
 
 class GroupDescription(NamedTuple):
-    """``assignor``: how partitions are shared out; empty when there is no member."""
+    """A group and its members. ``assignor`` names the assignment strategy, and is empty without members."""
 
     group_id: str
     group_type: str
@@ -172,14 +183,14 @@ class GroupDescription(NamedTuple):
 
 
 class MemberToRemove(NamedTuple):
-    """A static member by its instance id, or any member by its id."""
+    """A member to remove, identified by member id or, for a static member, by instance id."""
 
     member_id: str = ""
     group_instance_id: Optional[str] = None
 
 
 class OffsetSpec(IntEnum):
-    """What may stand for a time in ms since 1970."""
+    """Special values that ``list_partition_offsets`` accepts instead of a timestamp."""
 
     LATEST = -1
     EARLIEST = -2
@@ -234,7 +245,7 @@ class ResourcePattern(NamedTuple):
 
 
 class ACL(NamedTuple):
-    """Who (``User:alice``), from where (``*``), may or may not do what to which resources."""
+    """Allows or denies an operation on resources for a principal (``User:alice``) from a host (``*``)."""
 
     principal: str
     host: str
@@ -244,7 +255,7 @@ class ACL(NamedTuple):
 
 
 class ACLFilter(NamedTuple):
-    """ACLs that match in all of these; None and ANY match everything."""
+    """Selects the ACLs that match every field. None and ANY match everything."""
 
     principal: Optional[str] = None
     host: Optional[str] = None
@@ -261,7 +272,7 @@ class ScramMechanism(IntEnum):
 
 
 class UserScramCredentialUpsertion(NamedTuple):
-    """A password to be set. Only what SCRAM derives from it leaves this process."""
+    """A password to set. Only the salted hash is sent to the broker."""
 
     user: str
     mechanism: ScramMechanism

@@ -1,1 +1,1 @@
-"""Consumer groups: membership by the classic protocol and by KIP-848, assignors, offsets."""
+"""Consumer groups: classic and KIP-848 membership, assignors and offsets."""

@@ -1,14 +1,10 @@
-"""A member of a group by the classic protocol (KIP-62; Kafka's AbstractCoordinator and
-ConsumerCoordinator): it joins, the leader among the members shares partitions out, each fetches its
-share, and heartbeats tell when to join again.
+"""Group membership with the classic protocol (KIP-62; Kafka's AbstractCoordinator and ConsumerCoordinator).
 
-    what must be given up is given up -> join -> (the leader: assign) -> sync -> take over -> heartbeats
+    revoke -> join -> assign (leader only) -> sync -> apply the assignment -> heartbeats
 
-Eager members give up everything before they join. Cooperative ones keep what they own and give up,
-after the sync, what was taken from them; then they join once more so that it can go to others
-(KIP-429). One step is under way at a time; what comes up meanwhile is noted and comes next.
-
-Place in the flow: the consumer's core owns one when group_protocol is "classic".
+A heartbeat response signals when to rejoin. Eager members revoke everything before joining. Cooperative
+members keep their partitions, revoke only the removed ones after the sync, and then rejoin so that those
+can be reassigned (KIP-429). One step runs at a time, and events that arrive meanwhile are handled next.
 """
 
 from __future__ import annotations
@@ -35,10 +31,10 @@ from .membership import LOST, NO_GENERATION, REVOKED, GroupOptions, Identity, Ow
 log = get_logger("gofka.group")
 R = TypeVar("R", bound=Message)
 
-#: Beyond the rebalance itself, which a join waits for.
+#: Added to the rebalance timeout for join and sync requests.
 _ANSWER_WITHIN_S = 5.0
 _LEAVE_WITHIN_S = 5.0
-_PASSING = codes.COORDINATOR_BUSY | {codes.REBALANCE_IN_PROGRESS}
+_RETRIABLE = codes.COORDINATOR_BUSY | {codes.REBALANCE_IN_PROGRESS}
 
 
 class ClassicMembership:
@@ -53,11 +49,11 @@ class ClassicMembership:
         self._is_cooperative = all(each.is_cooperative for each in assignors)
         self._leader = GroupLeader(link.client, assignors)
         self.identity = Identity("", NO_GENERATION, options.instance_id)
-        #: A dictionary for its order and its quick look-up.
+        #: A dict used as an ordered set.
         self._owned: Dict[TopicPartition, None] = {}
-        #: Of the last generation that was completed; it outlives what is owned.
+        #: Assignment of the last completed generation. Kept after its partitions are revoked.
         self._last: Optional[LastAssignment] = None
-        #: From the last sync, still to be taken over.
+        #: Assignment from the last sync, until it has been applied.
         self._assigned: Optional[List[TopicPartition]] = None
         self._rejoin_reason: Optional[str] = None
         self._is_expelled = False
@@ -68,12 +64,12 @@ class ClassicMembership:
         self._changed = Signal(self._engine)
         self._backoff = link.client.backoff()
         self._main: Optional[Task[None]] = None
-        self._heart: Optional[Task[None]] = None
-        #: The join or sync under way; it is given up when the application stops asking for records.
+        self._heartbeat_task: Optional[Task[None]] = None
+        #: The running join or sync. Canceled if the application stops polling.
         self._step: Optional[Task[None]] = None
         self.rebalances = 0
 
-    # ------------------------------------------------------------ what the owner calls
+    # Called by the consumer.
 
     @property
     def is_settled(self) -> bool:
@@ -98,15 +94,16 @@ class ClassicMembership:
             if self._owner.subscribed() != self._joined_topics:
                 self._rejoin("subscription changed")
             elif self._leader.saw_change():
-                self._rejoin("partitions of a topic changed")
+                self._rejoin("topic partitions changed")
         self._changed.set()
 
     def commit_refused(self, code: int, by: Identity) -> None:
-        # While it joins, the answer to that tells more, and this one may be of the generation before.
+        # Ignore this during a join: its response is more current, and the commit may be from an old
+        # generation.
         if by.generation_id != self.identity.generation_id or self._step or self.is_over:
             return
         if code == codes.REBALANCE_IN_PROGRESS:
-            self._rejoin("the group rebalances")
+            self._rejoin("the group is rebalancing")
         elif code in codes.EXPELLED or code == codes.FENCED_INSTANCE_ID:
             self._member_refused(code)
 
@@ -118,7 +115,7 @@ class ClassicMembership:
             self._step.cancel()
         identity = self.identity
         self._expel("the application did not poll within max_poll_interval_ms", "")
-        self._engine.daemon(self._say_goodbye(identity, "poll timeout"), "leave group")
+        self._engine.daemon(self._send_leave(identity, "poll timeout"), "leave group")
 
     def resume(self) -> None:
         if self._is_suspended:
@@ -137,9 +134,9 @@ class ClassicMembership:
         if self._step is not None:
             self._step.cancel()
         if not was_over:
-            await self._say_goodbye(identity, "the consumer is closed")
+            await self._send_leave(identity, "the consumer is closed")
 
-    # ------------------------------------------------------------ one step after another
+    # The main loop.
 
     def _rejoin(self, reason: str) -> None:
         if self._rejoin_reason is None:
@@ -154,10 +151,10 @@ class ClassicMembership:
             except GofkaError as error:
                 return self._fail(error)
             except Exception as error:
-                # An assignor of the application's own may raise anything.
-                told = IllegalStateError(f"sharing out partitions in group {self._options.group_id} raised {error!r}")
-                told.__cause__ = error
-                return self._fail(told)
+                # A custom assignor may raise anything.
+                wrapped = IllegalStateError(f"assigning partitions in group {self._options.group_id} raised {error!r}")
+                wrapped.__cause__ = error
+                return self._fail(wrapped)
             self._is_busy = False
             if not did_something:
                 await self._changed.wait()
@@ -194,37 +191,37 @@ class ClassicMembership:
     async def _take_over(self, assigned: List[TopicPartition]) -> None:
         taken, added = split(list(self._owned), assigned)
         if taken:
-            # Nobody gets them before we have joined again without them.
-            self._rejoin("partitions were given up")
+            # The leader can't reassign these until this member rejoins without them.
+            self._rejoin("partitions were revoked")
             return await self._release(taken, REVOKED)
         self._assigned = None
         for partition in added:
             self._owned[partition] = None
         await self._owner.grant(added)
 
-    # ------------------------------------------------------------ join and sync
+    # Join and sync.
 
     async def _join_as_step(self) -> None:
-        """A task of its own, so that it can be given up."""
+        """Run the join in its own task so that it can be canceled."""
         step = self._step = self._engine.spawn(self._join(), "join group")
         ended = self._engine.promise()
         step.on_done(lambda _: ended.resolve(None))
         await ended
         self._step = None
         error = step.error
-        if isinstance(error, GofkaError) and codes.may_pass(error, self._link.client):
-            log.info("group %s: joining again: %s", self._options.group_id, error)
-            self._rejoin("no answer from the coordinator")
+        if isinstance(error, GofkaError) and codes.is_retriable(error, self._link.client):
+            log.info("group %s: retrying the join: %s", self._options.group_id, error)
+            self._rejoin("no response from the coordinator")
             await self._engine.sleep(self._backoff.next())
         elif isinstance(error, Exception):
             raise error
 
     async def _join(self) -> None:
         options = self._options
-        self._stop_heart()
+        self._stop_heartbeats()
         self._joined_topics = list(self._owner.subscribed())
         reason, member_id = self._rejoin_reason, self.identity.member_id
-        # The broker closes our eyes to what happens from here on: it is told with the answer.
+        # Clear the reason before sending, so that any later event triggers another join.
         self._rejoin_reason = None
         try:
             answer = await self._ask(
@@ -255,7 +252,7 @@ class ClassicMembership:
         try:
             await self._sync(answer)
         except BaseException:
-            self._rejoin("the sync was not answered")
+            self._rejoin("no response to the sync")
             raise
 
     def _metadata_for(self, assignor: Assignor) -> bytes:
@@ -286,7 +283,7 @@ class ClassicMembership:
             )
         )
         if answer.error_code:
-            self._rejoin("the sync was refused")
+            self._rejoin("the sync was rejected")
             return await self._refused(answer.error_code)
         partitions = read_assignment(answer.assignment)
         self._backoff.reset()
@@ -295,24 +292,24 @@ class ClassicMembership:
         self._assigned = partitions
         if self._owner.subscribed() != self._joined_topics:
             self._rejoin("subscription changed")
-        self._start_heart()
+        self._start_heartbeats()
 
     async def _ask(self, request: Request[R]) -> R:
         timeout_s = self._options.rebalance_timeout_s + _ANSWER_WITHIN_S
         return await self._link.ask(request, timeout_s=timeout_s, lane="join")
 
-    # ------------------------------------------------------------ heartbeats
+    # Heartbeats.
 
-    def _start_heart(self) -> None:
-        self._stop_heart()
-        self._heart = self._engine.daemon(self._beat(), "heartbeats")
+    def _start_heartbeats(self) -> None:
+        self._stop_heartbeats()
+        self._heartbeat_task = self._engine.daemon(self._send_heartbeats(), "heartbeats")
 
-    def _stop_heart(self) -> None:
-        if self._heart is not None:
-            self._heart.cancel()
-        self._heart = None
+    def _stop_heartbeats(self) -> None:
+        if self._heartbeat_task is not None:
+            self._heartbeat_task.cancel()
+        self._heartbeat_task = None
 
-    async def _beat(self) -> None:
+    async def _send_heartbeats(self) -> None:
         options = self._options
         delay_s = options.heartbeat_interval_s
         backoff = self._link.client.backoff()
@@ -321,29 +318,29 @@ class ClassicMembership:
             member_id, generation_id, instance_id = self.identity
             request = HeartbeatRequest(options.group_id, generation_id, member_id, instance_id)
             try:
-                # One that is answered later than this is of no use.
+                # A response after the session timeout would be useless.
                 answer = await self._link.ask(request, timeout_s=options.session_timeout_s)
             except GofkaError as error:
-                log.info("group %s: heartbeat: %s", options.group_id, error)
-                # Sooner than the next would be due, however often it has failed: the session goes on.
+                log.info("group %s: heartbeat failed: %s", options.group_id, error)
+                # Cap the backoff at the heartbeat interval, because the session timer keeps running.
                 delay_s = min(backoff.next(), options.heartbeat_interval_s)
                 continue
             delay_s = options.heartbeat_interval_s
             backoff.reset()
             code = answer.error_code
             if code:
-                self._link.heed(code)
+                self._link.check_moved(code)
                 if code == codes.REBALANCE_IN_PROGRESS:
-                    self._rejoin("the group rebalances")
+                    self._rejoin("the group is rebalancing")
                 else:
                     self._member_refused(code)
 
-    # ------------------------------------------------------------ what goes wrong
+    # Errors and leaving.
 
     async def _refused(self, code: int) -> None:
-        """A join or a sync."""
-        self._link.heed(code)
-        if code in _PASSING:
+        """Handle an error from a join or sync."""
+        self._link.check_moved(code)
+        if code in _RETRIABLE:
             await self._engine.sleep(self._backoff.next())
         else:
             self._member_refused(code)
@@ -353,17 +350,17 @@ class ClassicMembership:
             self._expel("illegal generation", self.identity.member_id)
         elif code in codes.EXPELLED:
             self._expel("unknown member", "")
-        elif code not in _PASSING:
-            self._fail(for_code(code, f"the coordinator of group {self._options.group_id} refused this member"))
+        elif code not in _RETRIABLE:
+            self._fail(for_code(code, f"the coordinator of group {self._options.group_id} rejected this member"))
 
     def _expel(self, reason: str, member_id: str) -> None:
-        """The group has gone on without us: what we owned may be others' already."""
-        self._stop_heart()
+        """Handle removal from the group. The member's partitions may already be reassigned."""
+        self._stop_heartbeats()
         self._leader.resign()
         self.identity = Identity(member_id, NO_GENERATION, self._options.instance_id)
         self._assigned = None
         self._is_expelled = True
-        log.info("group %s: out of the group: %s", self._options.group_id, reason)
+        log.info("group %s: no longer a member: %s", self._options.group_id, reason)
         self._rejoin(reason)
 
     def _fail(self, error: GofkaError) -> None:
@@ -373,12 +370,12 @@ class ClassicMembership:
     def _end(self) -> None:
         self.is_over = True
         self._is_busy = False
-        self._stop_heart()
+        self._stop_heartbeats()
         self.identity = self.identity._replace(generation_id=NO_GENERATION)
         self._changed.set()
 
-    async def _say_goodbye(self, identity: Identity, reason: str) -> None:
-        """A static member will be back, and nobody else gets its partitions meanwhile (KIP-345)."""
+    async def _send_leave(self, identity: Identity, reason: str) -> None:
+        """Send LeaveGroup. Static members don't, so they keep their partitions until they return (KIP-345)."""
         if not identity.member_id or identity.instance_id is not None:
             return
         member = LeaveGroupRequest.Member(identity.member_id, None, reason)
@@ -390,4 +387,4 @@ class ClassicMembership:
                 request.member_id = ""
             await self._link.ask(request, timeout_s=_LEAVE_WITHIN_S)
         except GofkaError as error:
-            log.info("group %s: leaving: %s", self._options.group_id, error)
+            log.info("group %s: failed to leave: %s", self._options.group_id, error)

@@ -1,8 +1,6 @@
-"""What consumers of a classic group tell one another by way of the coordinator: subscriptions and
-assignments, each with a version in front (Kafka's ConsumerProtocol). Of a newer version one reads what
-one knows.
+"""Encodes the subscriptions and assignments that classic group members exchange (Kafka's ConsumerProtocol).
 
-Place in the flow: classic.py writes its subscription and reads its assignment; leader.py the reverse.
+Each starts with a version. For a newer version, only the known fields are read.
 """
 
 from __future__ import annotations
@@ -34,7 +32,7 @@ def subscription_bytes(
     user_data: Optional[bytes],
     rack: Optional[str],
 ) -> bytes:
-    told = ConsumerProtocolSubscription(
+    message = ConsumerProtocolSubscription(
         topics=list(topics),
         user_data=user_data,
         owned_partitions=[
@@ -44,77 +42,79 @@ def subscription_bytes(
         generation_id=generation_id,
         rack_id=rack,
     )
-    return _PREFIX + told.encode(_VERSION)
+    return _PREFIX + message.encode(_VERSION)
 
 
 def read_subscription(member_id: str, instance_id: Optional[str], data: Bytes) -> GroupMember:
-    """:raises ProtocolError: it is none."""
+    """Decode a member's subscription. Raise ProtocolError if it's malformed."""
     body, version = _versioned(data)
-    told = _read_subscription(body, version)
+    message = _read_subscription(body, version)
     return GroupMember(
         member_id,
         instance_id,
-        list(told.topics),
-        [TopicPartition(each.topic, p) for each in told.owned_partitions for p in each.partitions],
-        told.generation_id,
-        None if told.user_data is None else bytes(told.user_data),
-        told.rack_id,
+        list(message.topics),
+        [TopicPartition(each.topic, p) for each in message.owned_partitions for p in each.partitions],
+        message.generation_id,
+        None if message.user_data is None else bytes(message.user_data),
+        message.rack_id,
     )
 
 
 def assignment_bytes(partitions: Sequence[TopicPartition]) -> bytes:
-    told = ConsumerProtocolAssignment(
+    message = ConsumerProtocolAssignment(
         assigned_partitions=[
             ConsumerProtocolAssignment.AssignedPartition(topic, indexes)
             for topic, indexes in by_topic(partitions).items()
         ]
     )
-    return _PREFIX + told.encode(_VERSION)
+    return _PREFIX + message.encode(_VERSION)
 
 
 def read_assignment(data: Bytes) -> List[TopicPartition]:
-    """Whom the leader has forgotten gets no bytes at all, which is an empty assignment.
+    """Decode an assignment. Empty data means that the leader assigned nothing to this member.
 
-    :raises ProtocolError: it is none.
+    :raises ProtocolError: if the data is malformed.
     """
     if not len(data):
         return []
     body, version = _versioned(data)
-    told = _read(ConsumerProtocolAssignment, body, version)
+    message = _read(ConsumerProtocolAssignment, body, version)
     return [
-        TopicPartition(each.topic, p) for each in told.assigned_partitions for p in each.partitions
+        TopicPartition(each.topic, p) for each in message.assigned_partitions for p in each.partitions
     ]
 
 
 def _versioned(data: Bytes) -> Tuple[memoryview, int]:
     view = memoryview(data)
     if len(view) < 2:
-        raise ProtocolError("the metadata of a group member does not begin with a version")
+        raise ProtocolError("group member metadata is too short to contain a version")
     version = _SHORT.unpack_from(view)[0]
     if version < 0:
-        raise ProtocolError(f"version {version}")
+        raise ProtocolError(f"invalid consumer protocol version {version}")
     return view[2:], min(version, _VERSION)
 
 
 def _read_subscription(body: memoryview, version: int) -> ConsumerProtocolSubscription:
-    """Some clients (kafka-go, @platformatic/kafka) write version 1 and end as version 0 does."""
+    """Decode a subscription. Some clients (kafka-go, @platformatic/kafka) label version 0 data as version
+    1.
+    """
     try:
         return _read(ConsumerProtocolSubscription, body, version)
     except ProtocolError:
         for older in range(version - 1, -1, -1):
             try:
-                told, end = ConsumerProtocolSubscription.read(body, 0, older)
+                message, end = ConsumerProtocolSubscription.read(body, 0, older)
             except _UNREADABLE:
                 continue
             if end == len(body):
-                return told
+                return message
         raise
 
 
 def _read(kind: Type[M], body: memoryview, version: int) -> M:
-    """Bytes behind what is known are a newer version's."""
+    """Decode a message, ignoring trailing fields from newer versions."""
     try:
-        told, _ = kind.read(body, 0, version)
+        message, _ = kind.read(body, 0, version)
     except _UNREADABLE as error:
-        raise ProtocolError(f"no {kind.__name__} v{version}: {error}") from error
-    return told  # type: ignore[no-any-return]
+        raise ProtocolError(f"invalid {kind.__name__} v{version}: {error}") from error
+    return message  # type: ignore[no-any-return]

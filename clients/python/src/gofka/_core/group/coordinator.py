@@ -1,7 +1,4 @@
-"""Asks of the coordinator of one group, wherever that is at the moment.
-
-Place in the flow: between memberships and offsets, and the client's connections.
-"""
+"""Sends requests to a group's current coordinator."""
 
 from __future__ import annotations
 
@@ -27,9 +24,9 @@ class CoordinatorLink:
         lane: str = "coordinator",
         **how: Any,
     ) -> R:
-        """The answer, whatever error code it has.
+        """Send a request and return the response without checking its error code.
 
-        :raises GofkaError: there is no answer; the coordinator will be looked up anew.
+        :raises GofkaError: if there is no response. The next request looks up the coordinator again.
         """
         node_id = await self.client.coordinator(self.group_id, GROUP)
         try:
@@ -39,13 +36,13 @@ class CoordinatorLink:
             raise
 
     async def version(self, request: Type[Request[Any]]) -> int:
-        """Which version :meth:`ask` would use."""
+        """Return the API version that :meth:`ask` would use."""
         return await self.client.version(
             await self.client.coordinator(self.group_id, GROUP), request, lane="coordinator"
         )
 
-    def heed(self, code: int) -> None:
-        """An answer had this code: perhaps the coordinator is another one."""
+    def check_moved(self, code: int) -> None:
+        """Forget the coordinator if this error code says that it has moved."""
         if code in COORDINATOR_MOVED:
             self.forget()
 

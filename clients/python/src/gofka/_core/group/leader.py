@@ -1,8 +1,7 @@
-"""What the leader of a classic group does for all: it reads everybody's subscription, looks the topics
-up, and lets the assignor that the group has agreed on share the partitions out. It goes on watching
-how many partitions there are, because nobody else will.
+"""The work of a classic group's leader, between join and sync.
 
-Place in the flow: classic.py asks it between join and sync when this member leads.
+The leader reads all subscriptions, looks up their topics, and runs the group's assignor. It then watches
+the partition counts, because no other member does.
 """
 
 from __future__ import annotations
@@ -21,10 +20,10 @@ class GroupLeader:
     def __init__(self, client: Client, assignors: Sequence[Assignor]) -> None:
         self._cluster = client.cluster
         self._assignors = {assignor.name: assignor for assignor in assignors}
-        #: What was last shared out; None: somebody else leads.
+        #: Partition counts at the last assignment, or None if this member isn't the leader.
         self._counts: Optional[Dict[str, int]] = None
         self._racks: Racks = {}
-        #: Of the whole group.
+        #: Topics that any member subscribes to.
         self.topics: List[str] = []
 
     def resign(self) -> None:
@@ -32,17 +31,17 @@ class GroupLeader:
         self.topics = []
 
     def saw_change(self) -> bool:
-        """There are other numbers of partitions than were shared out, or they are elsewhere."""
+        """Return True if partition counts or replica racks have changed since the last assignment."""
         return self._counts is not None and (self._counts, self._racks) != self._look()
 
     async def lead(self, answer: JoinGroupResponse) -> List[Tuple[str, bytes]]:
-        """Member ids with their assignments.
+        """Compute the assignment and return (member id, encoded assignment) pairs.
 
-        :raises GofkaError: retriable when the topics cannot be looked up; else it cannot be done at all.
+        :raises GofkaError: retriable if the topic lookup failed, and permanent otherwise.
         """
         assignor = self._assignors.get(answer.protocol_name or "")
         if assignor is None:
-            raise IllegalStateError(f"the group uses the assignor {answer.protocol_name!r}, which this consumer does not have")
+            raise IllegalStateError(f"the group uses assignor {answer.protocol_name!r}, which this consumer does not have")
         members = [
             read_subscription(each.member_id, each.group_instance_id, each.metadata)
             for each in answer.members
@@ -51,7 +50,7 @@ class GroupLeader:
         self._cluster.watch(self.topics)
         await self._cluster.refresh(self.topics)
         counts, racks = self._counts, self._racks = self._look()
-        # A leader that has only been away for a moment leaves everything as it is (KIP-814).
+        # A static leader that has just restarted keeps the existing assignment (KIP-814).
         if answer.skip_assignment:
             return []
         assigned = assignor.assign_by_rack(members, counts, racks)

@@ -1,7 +1,4 @@
-"""Which kind of membership a consumer has.
-
-Place in the flow: the consumer's core asks for one when something is subscribed to.
-"""
+"""Chooses a consumer's membership implementation when it subscribes."""
 
 from __future__ import annotations
 
@@ -15,7 +12,7 @@ if TYPE_CHECKING:
 
 
 def make_membership(core: ConsumerCore, link: Optional[CoordinatorLink]) -> Membership:
-    """Without a link, and so without a group, all partitions are the consumer's own."""
+    """Create the membership. Without a link there is no group, and the consumer reads all partitions."""
     settings = core.settings
     if link is None:
         from .solo import SoloMembership

@@ -1,7 +1,6 @@
-"""What the consumer sees of a group, whichever protocol the group speaks.
+"""The interface between a consumer and its group, independent of the group protocol.
 
-Place in the flow: classic.py and modern.py are the two kinds; the consumer's core makes one of them and
-is its owner.
+classic.py, modern.py and solo.py implement Membership. The consumer's core is the Owner.
 """
 
 from __future__ import annotations
@@ -16,14 +15,14 @@ from ..tasks import Engine
 log = get_logger("gofka.group")
 
 _LEAVE_WITHIN_S = 5.0
-#: What was taken by the group in order is "revoked"; what may be others' already is "lost".
+#: Partitions are "revoked" in an orderly rebalance, and "lost" if they may already be reassigned.
 REVOKED = "revoked"
 LOST = "lost"
 NO_GENERATION = -1
 
 
 class Identity(NamedTuple):
-    """Who a member is at the moment. ``generation_id`` is the member epoch in the consumer protocol."""
+    """A member's current identity. In the consumer protocol, ``generation_id`` is the member epoch."""
 
     member_id: str
     generation_id: int
@@ -31,7 +30,7 @@ class Identity(NamedTuple):
 
 
 class GroupOptions(NamedTuple):
-    """What both kinds of membership need to know; times in seconds."""
+    """Settings for both group protocols. Times are in seconds."""
 
     group_id: str
     instance_id: Optional[str]
@@ -39,7 +38,7 @@ class GroupOptions(NamedTuple):
     heartbeat_interval_s: float
     rebalance_timeout_s: float
     rack: Optional[str]
-    #: Of the consumer protocol; None: the coordinator chooses.
+    #: Consumer protocol only. None lets the coordinator choose.
     remote_assignor: Optional[str]
 
 
@@ -47,62 +46,62 @@ class Owner(Protocol):
     """The consumer, as its membership sees it."""
 
     def subscribed(self) -> List[str]:
-        """Topics, in order."""
+        """Return the subscribed topics, sorted."""
 
     @property
     def broker_pattern(self) -> Optional[str]:
-        """What the broker is to match topics with, beside these."""
+        """Regular expression for the broker to match topics against, if any."""
 
     async def release(self, partitions: Sequence[TopicPartition], kind: str) -> None:
-        """Give them up: commit, tell the application, forget. Returns when that is done."""
+        """Give up partitions: commit, notify the application, and drop them."""
 
     async def grant(self, partitions: Sequence[TopicPartition]) -> None:
-        """They are ours now. Called with none too, so that the application hears of the rebalance."""
+        """Take ownership of partitions. Also called with an empty list, to report the rebalance."""
 
     def group_failed(self, error: Exception) -> None:
-        """The membership is over; the application is to hear why."""
+        """Report the error that ended the membership."""
 
 
 class Membership(Protocol):
-    """One of the two kinds. All is called on the engine's thread."""
+    """A consumer's group membership. All methods run on the engine's thread."""
 
     identity: Identity
     @property
     def is_settled(self) -> bool:
-        """All of the assignment has been carried out, and nothing is under way."""
+        """True if the whole assignment has been applied and no rebalance is in progress."""
 
-    #: It has failed for good, or has been left.
+    #: True after a permanent failure or after leaving.
     is_over: bool
     rebalances: int
     @property
     def watched_topics(self) -> Sequence[str]:
-        """Of the group, when this member leads it."""
+        """All topics of the group, if this member is the leader."""
 
 
     def start(self) -> None:
-        """Take part, from now on."""
+        """Start joining the group."""
 
     def refreshed(self) -> None:
-        """The subscription or the metadata of its topics may have changed."""
+        """Handle a possible change to the subscription or its topics' metadata."""
 
     def commit_refused(self, code: int, by: Identity) -> None:
-        """What the coordinator thinks of the member."""
+        """Handle the coordinator's rejection of a commit made as `by`."""
 
     def suspend(self) -> None:
-        """The application has not asked for records in time: leave, until it does."""
+        """Leave the group until the next poll, because max_poll_interval_ms has passed."""
 
     def resume(self) -> None:
-        """It has asked again."""
+        """Rejoin after :meth:`suspend`, because the application has polled again."""
 
     def expelled(self) -> bool:
-        """No generation: what is owned may be others' already."""
+        """Return True if the member has no generation, so its partitions may be reassigned."""
 
     async def leave(self) -> None:
-        """Out of the group, for good; what was owned has been released."""
+        """Leave the group permanently. The partitions must already be released."""
 
 
 async def leave_within(engine: Engine, membership: Membership, within_s: float) -> None:
-    """As long as the brokers answer; else the group finds out by itself."""
+    """Try to leave the group within the timeout. If that fails, the session expires instead."""
     leaving = engine.spawn(membership.leave(), "leave group")
     try:
         await engine.within(min(within_s, _LEAVE_WITHIN_S), leaving, "leaving the group")
@@ -113,7 +112,7 @@ async def leave_within(engine: Engine, membership: Membership, within_s: float) 
 
 
 def by_topic(partitions: Iterable[TopicPartition]) -> Dict[str, List[int]]:
-    """Topics in the order they come, each with its partitions."""
+    """Group partition numbers by topic, preserving their order."""
     topics: Dict[str, List[int]] = {}
     for topic, partition in partitions:
         topics.setdefault(topic, []).append(partition)
@@ -123,6 +122,6 @@ def by_topic(partitions: Iterable[TopicPartition]) -> Dict[str, List[int]]:
 def split(
     owned: Iterable[TopicPartition], wanted: Sequence[TopicPartition]
 ) -> Tuple[List[TopicPartition], List[TopicPartition]]:
-    """What is to be given up, and what is new."""
+    """Return the partitions to give up and the partitions to add."""
     have, want = set(owned), set(wanted)
     return [each for each in owned if each not in want], [each for each in wanted if each not in have]

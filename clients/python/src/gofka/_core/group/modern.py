@@ -1,13 +1,10 @@
-"""A member of a group by the consumer protocol (KIP-848; Kafka's ConsumerMembershipManager): heartbeats
-are all there is. They bring what the member is to own; it gives up what it must, tells so, and gets
-the rest when others have given that up.
+"""Group membership with the consumer protocol (KIP-848; Kafka's ConsumerMembershipManager).
 
-    heartbeat -> target -> give up what is not in it -> take over what is new -> heartbeat: owned now
+    heartbeat -> target assignment -> revoke removed -> take added -> heartbeat with owned partitions
 
-A heartbeat names only what has changed since the last that was answered. After one without an answer
-everything is told again: the coordinator may know less than we think.
-
-Place in the flow: the consumer's core owns one when group_protocol is "consumer".
+Heartbeats are the only request. A member receives a partition once the previous owner has reported
+giving it up. Each heartbeat carries only the fields that changed since the last successful one. After a
+failed heartbeat, the next carries all fields, because the coordinator may have lost state.
 """
 
 from __future__ import annotations
@@ -32,14 +29,14 @@ log = get_logger("gofka.group")
 
 _JOIN_EPOCH = 0
 _LEAVE_EPOCH = -1
-#: A static member that will be back: nobody else gets its partitions meanwhile.
+#: Sent by a static member that will return. It keeps its partitions in the meantime.
 _STATIC_LEAVE_EPOCH = -2
 _LEAVE_WITHIN_S = 5.0
 _NAMES_AGAIN_S = 0.2
 _RETRY_MAX_S = 1.0
 
-#: What a heartbeat told, to be compared: topics and the pattern of others, and what is owned.
-_Said = Tuple[Tuple[List[str], Optional[str]], List[TopicPartition]]
+#: State reported in a heartbeat: the topics and pattern subscribed to, and the owned partitions.
+_MemberState = Tuple[Tuple[List[str], Optional[str]], List[TopicPartition]]
 
 
 class ModernMembership:
@@ -49,51 +46,52 @@ class ModernMembership:
         self._cluster = link.client.cluster
         self._options = options
         self._owner = owner
-        # From version 1 on the member chooses its id; for older brokers it is a wish (KIP-1082).
+        # From version 1, the member chooses its own id. Older brokers may assign a different one
+        # (KIP-1082).
         member_id = base64.urlsafe_b64encode(self._engine.random.getrandbits(128).to_bytes(16, "big"))
         self.identity = Identity(
             member_id.decode().rstrip("="), NO_GENERATION, options.instance_id
         )
         self.watched_topics: Sequence[str] = ()
         self._owned: Dict[TopicPartition, None] = {}
-        #: As the coordinator last said, by topic id; None: nothing that has not been carried out.
+        #: Target assignment by topic id, or None once it has been applied.
         self._target: Optional[Dict[bytes, List[int]]] = None
-        #: What the coordinator has answered to; None: it may know nothing.
-        self._known: Optional[_Said] = None
-        #: The application knows of all that is owned.
+        #: State that the coordinator has acknowledged. None means that all fields must be sent.
+        self._known: Optional[_MemberState] = None
+        #: True if the application has been notified of all owned partitions.
         self._is_granted = False
         self._is_expelled = False
         self._is_suspended = False
         self.is_over = False
         self._is_busy = False
         self._changed = Signal(self._engine)
-        self._news = Signal(self._engine)
+        self._heartbeat_due = Signal(self._engine)
         self._main: Optional[Task[None]] = None
-        self._heart: Optional[Task[None]] = None
+        self._heartbeat_task: Optional[Task[None]] = None
         self.rebalances = 0
 
-    # ------------------------------------------------------------ what the owner calls
+    # Called by the consumer.
 
     @property
     def is_settled(self) -> bool:
         is_in = self.identity.generation_id > _JOIN_EPOCH and not self._is_expelled
-        return is_in and self._target is None and not self._is_busy and not self._has_news()
+        return is_in and self._target is None and not self._is_busy and not self._has_changes()
 
     def start(self) -> None:
         self._main = self._engine.daemon(self._run(), "consumer group member")
 
     def refreshed(self) -> None:
         self._changed.set()
-        if self.identity.generation_id > _JOIN_EPOCH and self._has_news():
-            self._news.set()
+        if self.identity.generation_id > _JOIN_EPOCH and self._has_changes():
+            self._heartbeat_due.set()
 
     def commit_refused(self, code: int, by: Identity) -> None:
         if by.generation_id != self.identity.generation_id or self.is_over:
             return
         if code == codes.STALE_MEMBER_EPOCH:
-            self._news.set()
+            self._heartbeat_due.set()
         elif code in codes.EXPELLED:
-            self._expel("its commit was refused")
+            self._expel("a commit was rejected")
         elif code == codes.FENCED_INSTANCE_ID:
             self._fail(for_code(code, f"group {self._options.group_id}"))
 
@@ -101,7 +99,7 @@ class ModernMembership:
         if self._is_suspended or self.is_over:
             return
         self._is_suspended = True
-        self._engine.daemon(self._say_goodbye(self.identity), "leave group")
+        self._engine.daemon(self._send_leave(self.identity), "leave group")
         self._expel("the application did not poll within max_poll_interval_ms")
 
     def resume(self) -> None:
@@ -118,9 +116,9 @@ class ModernMembership:
         if self._main is not None:
             self._main.cancel()
         if not was_over:
-            await self._say_goodbye(identity)
+            await self._send_leave(identity)
 
-    # ------------------------------------------------------------ what is owned
+    # Reconciliation.
 
     async def _run(self) -> None:
         while not self.is_over:
@@ -144,8 +142,8 @@ class ModernMembership:
         elif self._target is not None:
             await self._reconcile(self._target)
         else:
-            if self._has_news():
-                self._news.set()
+            if self._has_changes():
+                self._heartbeat_due.set()
             return False
         return True
 
@@ -162,7 +160,7 @@ class ModernMembership:
         if self._target is target:
             self._target = None
         if not added and self._is_granted:
-            return  # It was told once more, and nothing of it is new.
+            return  # The coordinator repeated the current assignment.
         self._is_granted = True
         self.rebalances += 1
         for partition in added:
@@ -173,7 +171,7 @@ class ModernMembership:
         try:
             await self._cluster.refresh(self._owner.subscribed())
         except GofkaError as error:
-            log.info("group %s: topics by id: %s", self._options.group_id, error)
+            log.info("group %s: failed to resolve topic ids: %s", self._options.group_id, error)
         await self._engine.sleep(_NAMES_AGAIN_S)
 
     async def _release(self, partitions: List[TopicPartition], kind: str) -> None:
@@ -182,80 +180,81 @@ class ModernMembership:
         for partition in partitions:
             self._owned.pop(partition, None)
 
-    def _saying(self) -> _Said:
+    def _current_state(self) -> _MemberState:
         wanted = list(self._owner.subscribed()), self._owner.broker_pattern
         return wanted, sorted(self._owned)
 
-    def _has_news(self) -> bool:
-        """Something that the coordinator has not been told."""
-        return self._known != self._saying()
+    def _has_changes(self) -> bool:
+        """Return True if the state has changed since the last acknowledged heartbeat."""
+        return self._known != self._current_state()
 
-    # ------------------------------------------------------------ heartbeats
+    # Heartbeats.
 
     def _join(self) -> None:
         self.identity = self.identity._replace(generation_id=_JOIN_EPOCH)
         self._known = None
-        self._stop_heart()
-        self._heart = self._engine.daemon(self._beat(), "heartbeats")
+        self._stop_heartbeats()
+        self._heartbeat_task = self._engine.daemon(self._send_heartbeats(), "heartbeats")
 
-    def _stop_heart(self) -> None:
-        if self._heart is not None:
-            self._heart.cancel()
-        self._heart = None
+    def _stop_heartbeats(self) -> None:
+        if self._heartbeat_task is not None:
+            self._heartbeat_task.cancel()
+        self._heartbeat_task = None
 
-    async def _beat(self) -> None:
+    async def _send_heartbeats(self) -> None:
         backoff = self._link.client.backoff()
         interval_s = _RETRY_MAX_S
         while True:
-            # What is waiting to be given up is still ours; what is new is so only when we say so.
-            said = self._saying()
+            # Partitions that are being revoked are still reported as owned, and new ones only once they're
+            # taken.
+            state = self._current_state()
             try:
-                answer = await self._link.ask(self._request(said))
+                answer = await self._link.ask(self._request(state))
             except GofkaError as error:
-                log.info("group %s: heartbeat: %s", self._options.group_id, error)
-                if not codes.may_pass(error, self._link.client):
+                log.info("group %s: heartbeat failed: %s", self._options.group_id, error)
+                if not codes.is_retriable(error, self._link.client):
                     return self._fail(error)
                 self._known = None
                 await self._engine.sleep(min(backoff.next(), interval_s, _RETRY_MAX_S))
                 continue
             code = answer.error_code
             if code in codes.COORDINATOR_BUSY:
-                self._link.heed(code)
+                self._link.check_moved(code)
                 self._known = None
                 await self._engine.sleep(min(backoff.next(), interval_s, _RETRY_MAX_S))
                 continue
             if code in codes.EXPELLED:
-                return self._expel("the coordinator does not know it")
+                return self._expel("the coordinator does not know this member")
             if code:
                 about = answer.error_message or f"group {self._options.group_id}"
                 return self._fail(for_code(code, about))
             backoff.reset()
-            self._known = said
+            self._known = state
             interval_s = answer.heartbeat_interval_ms / 1000
-            self._heard(answer)
-            if not self._may_tell():
-                await self._news.wait(interval_s)
+            self._apply_response(answer)
+            if not self._should_report():
+                await self._heartbeat_due.wait(interval_s)
 
-    def _may_tell(self) -> bool:
-        """There is news while nothing is being carried out whose end is news as well."""
-        return self._target is None and not self._is_busy and self._has_news()
+    def _should_report(self) -> bool:
+        """Return True if there are changes to report and no running reconciliation will add more."""
+        return self._target is None and not self._is_busy and self._has_changes()
 
-    def _heard(self, answer: ConsumerGroupHeartbeatResponse) -> None:
+    def _apply_response(self, answer: ConsumerGroupHeartbeatResponse) -> None:
         member_id = answer.member_id or self.identity.member_id
         self.identity = Identity(member_id, answer.member_epoch, self._options.instance_id)
         if answer.assignment is not None:
-            told = answer.assignment.topic_partitions
-            self._target = {bytes(each.topic_id): list(each.partitions) for each in told}
+            assigned = answer.assignment.topic_partitions
+            self._target = {bytes(each.topic_id): list(each.partitions) for each in assigned}
         self._changed.set()
 
-    def _request(self, said: _Said) -> ConsumerGroupHeartbeatRequest:
+    def _request(self, state: _MemberState) -> ConsumerGroupHeartbeatRequest:
         options, known = self._options, self._known
-        (topics, pattern), owned = said
+        (topics, pattern), owned = state
         request = ConsumerGroupHeartbeatRequest(
             group_id=options.group_id,
             member_id=self.identity.member_id,
             member_epoch=self.identity.generation_id,
-            # A static member gives its name whenever it speaks.
+            # A static member sends its instance id in every heartbeat.
             instance_id=options.instance_id,
         )
         if known is None:
@@ -265,7 +264,7 @@ class ModernMembership:
         if known is None or known[0][0] != topics:
             request.subscribed_topic_names = topics
         if pattern != (None if known is None else known[0][1]):
-            # Without a text it would be left as it was.
+            # Null means unchanged, so send an empty string to clear the pattern.
             request.subscribed_topic_regex = pattern or ""
         if known is None or known[1] != owned:
             request.topic_partitions = [
@@ -278,30 +277,30 @@ class ModernMembership:
         info = self._cluster.topics.get(topic)
         return bytes(16) if info is None else info.topic_id
 
-    # ------------------------------------------------------------ the end of it
+    # Errors and leaving.
 
     def _expel(self, reason: str) -> None:
-        self._stop_heart()
+        self._stop_heartbeats()
         self._target = None
         self._is_granted = False
         self.identity = self.identity._replace(generation_id=NO_GENERATION)
         self._is_expelled = True
-        log.info("group %s: out of the group: %s", self._options.group_id, reason)
+        log.info("group %s: no longer a member: %s", self._options.group_id, reason)
         self._changed.set()
 
     def _fail(self, error: GofkaError) -> None:
         self._end()
         if error.__class__.__name__ == "UnsupportedVersionError":
-            error = IllegalStateError(f"group_protocol 'consumer' is not served there: {error}")
+            error = IllegalStateError(f"the broker does not support group_protocol 'consumer': {error}")
         self._owner.group_failed(error)
 
     def _end(self) -> None:
         self.is_over = True
-        self._stop_heart()
+        self._stop_heartbeats()
         self.identity = self.identity._replace(generation_id=NO_GENERATION)
         self._changed.set()
 
-    async def _say_goodbye(self, identity: Identity) -> None:
+    async def _send_leave(self, identity: Identity) -> None:
         if identity.generation_id == NO_GENERATION:
             return
         request = ConsumerGroupHeartbeatRequest(
@@ -313,4 +312,4 @@ class ModernMembership:
         try:
             await self._link.ask(request, timeout_s=_LEAVE_WITHIN_S)
         except GofkaError as error:
-            log.info("group %s: leaving: %s", self._options.group_id, error)
+            log.info("group %s: failed to leave: %s", self._options.group_id, error)

@@ -1,8 +1,4 @@
-"""A group's offsets: commits, one after the other so that none overtakes an earlier one, and what has
-been committed.
-
-Place in the flow: the consumer's core asks it for start positions and gives it what to commit.
-"""
+"""Commits and fetches a group's offsets. Commits run one at a time so that they can't be reordered."""
 
 from __future__ import annotations
 
@@ -32,7 +28,7 @@ _STABLE_FROM = 7
 _WAITING_MAX = 1_000
 _ZERO = bytes(16)
 
-_PASSING = codes.COORDINATOR_BUSY | {
+_RETRIABLE = codes.COORDINATOR_BUSY | {
     codes.UNKNOWN_TOPIC_OR_PARTITION,
     codes.UNKNOWN_TOPIC_ID,
     codes.UNSTABLE_OFFSET_COMMIT,
@@ -41,8 +37,11 @@ _PASSING = codes.COORDINATOR_BUSY | {
 
 
 class GroupOffsets:
-    """``identity`` gives the member as it is now (None: a group without members, offsets only);
-    ``refused`` hears what the coordinator thinks of it."""
+    """Commits and fetches offsets for one group.
+
+    ``identity`` returns the current member, or None if partitions were assigned manually. ``refused`` is
+    called when the coordinator rejects that member.
+    """
 
     def __init__(
         self,
@@ -60,11 +59,11 @@ class GroupOffsets:
         self.commits = 0
 
     async def commit(self, offsets: Offsets, timeout_s: float, persistent: bool = True) -> None:
-        """Returns when they are stored.
+        """Commit offsets and wait until they're stored.
 
-        :param persistent: tried again until the time is over where that may help.
-        :raises CommitFailedError: the group has rebalanced without this member.
-        :raises GofkaError: anything else; what timed out may be stored all the same.
+        :param persistent: retry retriable errors until the timeout.
+        :raises CommitFailedError: if the group has rebalanced without this member.
+        :raises GofkaError: for other failures. A commit that timed out may still have been stored.
         """
         if not offsets:
             return
@@ -83,12 +82,12 @@ class GroupOffsets:
     async def _turn(self) -> None:
         while self._is_committing:
             if len(self._turns) >= _WAITING_MAX:
-                raise IllegalStateError(f"{_WAITING_MAX} commits wait already")
+                raise IllegalStateError(f"too many pending commits (the limit is {_WAITING_MAX})")
             turn: Promise[None] = self._engine.promise()
             self._turns.append(turn)
             try:
                 await turn
-            except BaseException:  # Given up: those behind it go on waiting for theirs.
+            except BaseException:  # Canceled: don't block the commits queued after this one.
                 if turn in self._turns:
                     self._turns.remove(turn)
                 else:
@@ -106,27 +105,27 @@ class GroupOffsets:
             if error is None:
                 return
             delay_s = backoff.next()
-            may_pass = self._may_pass(error)
-            if not (persistent and may_pass) or self._engine.now + delay_s >= until:
+            is_retriable = self._is_retriable(error)
+            if not (persistent and is_retriable) or self._engine.now + delay_s >= until:
                 raise error
             await self._engine.sleep(delay_s)
             if getattr(error, "code", None) in codes.LEADER_MOVED:
                 await self._refresh(offsets)
 
-    def _may_pass(self, error: GofkaError) -> bool:
-        return getattr(error, "code", None) in _PASSING or codes.may_pass(error, self._client)
+    def _is_retriable(self, error: GofkaError) -> bool:
+        return getattr(error, "code", None) in _RETRIABLE or codes.is_retriable(error, self._client)
 
     async def _refresh(self, offsets: Offsets) -> None:
         try:
             await self._client.cluster.refresh(list(by_topic(offsets)))
         except GofkaError:
-            return  # The next attempt says what is wrong.
+            return  # The next attempt reports the error.
 
     async def _attempt(self, offsets: Offsets, timeout_s: float) -> Optional[GofkaError]:
         identity = self._identity()
-        # Without a generation it would count as a commit from outside of the group, and be taken.
+        # Without a generation, the coordinator would accept this as a commit from outside the group.
         if identity is not None and identity.generation_id == NO_GENERATION:
-            return CommitFailedError(f"group {self._link.group_id}: this consumer is not in it")
+            return CommitFailedError(f"this consumer is not currently a member of group {self._link.group_id}")
         version = await self._link.version(OffsetCommitRequest)
         ids = {topic: self._topic_id(topic) for topic in by_topic(offsets)}
         with_ids = version >= _IDS_FROM and _ZERO not in ids.values()
@@ -150,8 +149,8 @@ class GroupOffsets:
         code = _worst(answer)
         if code == codes.NONE:
             return None
-        self._link.heed(code)
-        if identity is not None and (code not in _PASSING or code == codes.STALE_MEMBER_EPOCH):
+        self._link.check_moved(code)
+        if identity is not None and (code not in _RETRIABLE or code == codes.STALE_MEMBER_EPOCH):
             self._refused(code, identity)
         about = f"committing offsets of group {self._link.group_id}"
         if code in codes.EXPELLED or code == codes.REBALANCE_IN_PROGRESS:
@@ -169,14 +168,14 @@ class GroupOffsets:
             partition, offset.offset, offset.leader_epoch, offset.metadata
         )
 
-    # ------------------------------------------------------------ what has been committed
+    # Fetching committed offsets.
 
     async def committed(
         self, partitions: Sequence[TopicPartition], timeout_s: float
     ) -> Dict[TopicPartition, OffsetAndMetadata]:
-        """One that nobody has committed is missing.
+        """Return committed offsets. Partitions without one are omitted.
 
-        :raises GofkaError: within the time nobody answered, or the group may not be read.
+        :raises GofkaError: on timeout, or if the client isn't allowed to read the group.
         """
         until = self._engine.now + timeout_s
         backoff = self._client.backoff()
@@ -187,8 +186,8 @@ class GroupOffsets:
             except GofkaError as caught:
                 error = caught
             delay_s = backoff.next()
-            may_pass = self._may_pass(error)
-            if not may_pass or self._engine.now + delay_s >= until:
+            is_retriable = self._is_retriable(error)
+            if not is_retriable or self._engine.now + delay_s >= until:
                 raise error
             await self._engine.sleep(delay_s)
 
@@ -220,7 +219,7 @@ class GroupOffsets:
         code = answer.groups[0].error_code if answer.groups else answer.error_code
         about = f"offsets of group {self._link.group_id}"
         if code:
-            self._link.heed(code)
+            self._link.check_moved(code)
             raise for_code(code, about)
         found: Dict[TopicPartition, OffsetAndMetadata] = {}
         for topic in answer.groups[0].topics if answer.groups else answer.topics:
@@ -236,7 +235,7 @@ class GroupOffsets:
 
 
 def _worst(answer: OffsetCommitResponse) -> int:
-    """An error that nothing mends counts more than one that passes."""
+    """Return the most severe error code. Permanent errors take precedence over retriable ones."""
     errors = [p.error_code for topic in answer.topics for p in topic.partitions if p.error_code]
-    lasting = [code for code in errors if code not in _PASSING]
+    lasting = [code for code in errors if code not in _RETRIABLE]
     return (lasting or errors or [codes.NONE])[0]

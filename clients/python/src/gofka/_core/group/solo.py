@@ -1,7 +1,6 @@
-"""A consumer that subscribes without a group: all partitions of its topics are its own, and nobody
-coordinates anything (as kafka-python has it for ``group_id=None``).
+"""Membership for a consumer that subscribes without a group, like kafka-python with ``group_id=None``.
 
-Place in the flow: the consumer's core owns one instead of a membership.
+The consumer owns every partition of its topics, and there is no coordinator.
 """
 
 from __future__ import annotations
@@ -56,13 +55,13 @@ class SoloMembership:
         self._changed.set()
 
     def commit_refused(self, code: int, by: Identity) -> None:
-        """Nothing is committed without a group."""
+        """Do nothing: there are no commits without a group."""
 
     def suspend(self) -> None:
-        """Nobody waits for this consumer."""
+        """Do nothing: no other member is waiting for this consumer."""
 
     def resume(self) -> None:
-        """It was never away."""
+        """Do nothing: the consumer is never suspended."""
 
     def expelled(self) -> bool:
         return False

@@ -1,7 +1,7 @@
-"""The assignors by the names that groups know them by.
+"""Built-in assignors by protocol name.
 
-Place in the flow: the classic membership offers those the consumer was made with; the member that
-leads shares partitions out by the one the group agreed on.
+A classic member offers its configured assignors when it joins, and the leader runs the one the group
+picked.
 """
 
 from __future__ import annotations
@@ -23,10 +23,9 @@ ASSIGNORS: Dict[str, Assignor] = {
 
 
 def make_assignors(given: Sequence[Union[str, Assignor]]) -> List[Assignor]:
-    """Of names and of assignors of the application's own.
+    """Resolve a list of assignor names and custom assignors.
 
-    :raises ConfigurationError: none are given, there is none of a name, or eager and cooperative ones are mixed so
-        that the group could not tell what members own.
+    :raises ConfigurationError: if the list is empty or a name is unknown.
     """
     found = []
     for each in given:

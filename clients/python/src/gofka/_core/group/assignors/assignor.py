@@ -1,7 +1,7 @@
-"""What an assignor is given and what it answers. In the classic protocol one member, the leader,
-shares the partitions out among all (KIP-429 for what "cooperative" means).
+"""The assignor interface and its helpers.
 
-Place in the flow: between the join, which brings everybody's subscription, and the sync.
+In the classic protocol, the group's leader assigns all partitions between JoinGroup and SyncGroup.
+KIP-429 describes cooperative assignors.
 """
 
 from __future__ import annotations
@@ -12,58 +12,58 @@ from ....records import TopicPartition
 
 
 class GroupMember(NamedTuple):
-    """A member as its subscription tells of it."""
+    """A group member, as described by its subscription."""
 
     member_id: str
-    #: Static members (KIP-345) have one.
+    #: Set for static members (KIP-345).
     instance_id: Optional[str]
     topics: Sequence[str]
-    #: What it has not given up, and in which generation it got that; -1: nobody knows.
+    #: Partitions that the member still owns, and the generation they were assigned in (-1 if unknown).
     owned: Sequence[TopicPartition] = ()
     generation_id: int = -1
     user_data: Optional[bytes] = None
-    #: Where it is, if it says so.
+    #: The member's client_rack, if set.
     rack: Optional[str] = None
 
 
 class LastAssignment(NamedTuple):
-    """What a member was last assigned."""
+    """A member's most recent assignment."""
 
     partitions: Sequence[TopicPartition]
     generation_id: int
 
 
-#: Member id -> what it gets; every member has an entry.
+#: Partitions by member id. Every member has an entry.
 Assignments = Dict[str, List[TopicPartition]]
 
 
-#: Where the replicas of a partition are; without an entry nobody knows.
+#: Racks that hold each partition's replicas. Partitions with unknown racks are omitted.
 Racks = Mapping[TopicPartition, AbstractSet[str]]
 
 
 class Assignor:
-    """Base of all; applications may write their own."""
+    """Base class for assignors. Applications may write their own."""
 
-    #: The same in all clients, whatever they are written in.
+    #: Protocol name. Must match across all clients in the group.
     name = ""
-    #: Members keep what they own through a rebalance and give up what they are told to.
+    #: If True, members keep their partitions during a rebalance and give up only those that move.
     is_cooperative = False
 
     def user_data(self, last: Optional[LastAssignment]) -> Optional[bytes]:
-        """What it wants to know of a member when it next assigns."""
+        """Return the data that a member sends with its subscription for the next assignment."""
         return None
 
     def assign(self, members: Sequence[GroupMember], counts: Mapping[str, int]) -> Assignments:
-        """``counts``: partitions of each topic; topics that there are not are missing.
+        """Assign partitions to members. The result must be deterministic.
 
-        The same input must give the same answer.
+        :param counts: the partition count of each topic. Topics that don't exist are omitted.
         """
         raise NotImplementedError
 
     def assign_by_rack(
         self, members: Sequence[GroupMember], counts: Mapping[str, int], racks: Racks
     ) -> Assignments:
-        """The same, with regard for racks where the assignor has any (KIP-881)."""
+        """Like :meth:`assign`, but rack-aware if the assignor supports it (KIP-881)."""
         return self.assign(members, counts)
 
     def __repr__(self) -> str:
@@ -71,19 +71,19 @@ class Assignor:
 
 
 def java_order(text: str) -> bytes:
-    """Java compares strings by UTF-16 units."""
+    """Sort key that matches Java, which compares strings by UTF-16 code units."""
     return text.encode("utf-16-be", "surrogatepass")
 
 
 def member_order(member: GroupMember) -> Tuple[bool, bytes]:
-    """Static members first, by instance id, so that they keep their places under another member id."""
+    """Sort key that puts static members first, by instance id, so a new member id doesn't move them."""
     if member.instance_id is not None:
         return False, java_order(member.instance_id)
     return True, java_order(member.member_id)
 
 
 def topics_to_assign(members: Sequence[GroupMember], counts: Mapping[str, int]) -> List[str]:
-    """Topics that somebody subscribes to and that there are, in order."""
+    """Return the subscribed topics that exist, sorted."""
     topics = {topic for member in members for topic in member.topics}
     return sorted((topic for topic in topics if counts.get(topic, 0) > 0), key=java_order)
 

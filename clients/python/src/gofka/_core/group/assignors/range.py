@@ -1,10 +1,8 @@
-"""The range assignor: of each topic every subscriber gets one run of neighbouring partitions.
+"""The range assignor gives each subscriber a contiguous range of every topic's partitions.
 
-So topics with as many partitions are shared out alike and can be joined. The first get one more where it does
-not come out even. Where racks make a difference (KIP-881), each first takes what has a replica in its rack,
-and of topics that can be joined the same numbers (Kafka's RangeAssignor).
-
-Place in the flow: see assignor.py.
+Topics with equal partition counts are assigned identically, so they can be joined. If the count doesn't
+divide evenly, the first members get one extra. When racks matter (KIP-881), each member first gets
+partitions with a replica in its rack, keeping joinable topics aligned. Matches Kafka's RangeAssignor.
 """
 
 from __future__ import annotations
@@ -26,7 +24,7 @@ _May = Callable[[GroupMember, TopicPartition], bool]
 
 
 class RangeAssignor(Assignor):
-    """See the module's text."""
+    """Assigns contiguous ranges of partitions, topic by topic."""
 
     name = "range"
 
@@ -56,7 +54,7 @@ class RangeAssignor(Assignor):
 
 
 class _Share:
-    """One topic while it is shared out."""
+    """Assignment state for one topic."""
 
     def __init__(
         self, subscribers: List[GroupMember], partitions: List[TopicPartition], racks: Racks
@@ -64,23 +62,23 @@ class _Share:
         self.subscribers = subscribers
         self.count = len(partitions)
         self.given: Dict[str, List[TopicPartition]] = {each.member_id: [] for each in subscribers}
-        # Extras: members that may still have one more than the least.
+        # `_extras` is the number of members that may still get one more than the minimum.
         self._least, self._extras = divmod(len(partitions), len(subscribers))
         self._free = partitions
         self._racks = racks
         known = [racks.get(each, frozenset()) for each in partitions]
         everywhere = frozenset().union(*known)
-        # Somebody is better off with one than with another.
+        # Racks matter only if a member's rack has replicas of some partitions but not of all.
         self.is_rack_aware = any(each.rack in everywhere for each in subscribers) and any(
             len(each) < len(everywhere) for each in known
         )
 
     def is_near(self, member: GroupMember, partition: TopicPartition) -> bool:
-        """Who has no rack may as well have any."""
+        """Return True if the member's rack has a replica. A member without a rack matches every partition."""
         return member.rack is None or member.rack in self._racks.get(partition, ())
 
     def take_turns(self, may: _May) -> None:
-        """Each takes what it may have, as much as there is room for."""
+        """Give each member, in order, the free partitions that `may` allows, up to its quota."""
         for member in self.subscribers:
             room = self._room(member)
             self._give(member, [each for each in self._free if may(member, each)][:room])
@@ -108,7 +106,7 @@ class _Share:
 
 
 def _share_by_rack(shares: Sequence[_Share]) -> None:
-    """Topics with the same subscribers and as many partitions can be joined."""
+    """Assign by rack. Topics with the same subscribers and partition count are kept aligned for joins."""
     joinable: Dict[Tuple[int, Tuple[str, ...]], List[_Share]] = {}
     for share in shares:
         key = (share.count, tuple(share.given))
@@ -120,7 +118,7 @@ def _share_by_rack(shares: Sequence[_Share]) -> None:
                 first.take_turns(first.is_near)
             continue
         for index in range(first.count):
-            # To the first for whom it is in the rack in all of the topics.
+            # Pick the first member whose rack has this partition of every topic.
             for member in first.subscribers:
                 if all(share.is_for(member, index) for share in alike):
                     for share in alike:

@@ -1,7 +1,4 @@
-"""The round-robin assignor.
-
-Place in the flow: see assignor.py.
-"""
+"""The round-robin assignor."""
 
 from __future__ import annotations
 
@@ -18,9 +15,9 @@ from .assignor import (
 
 
 class RoundRobinAssignor(Assignor):
-    """All partitions of all topics in order are dealt out to the members in order.
+    """Deals out the sorted partitions of all topics to the members in turn.
 
-    Members that are not subscribed are skipped (Kafka's RoundRobinAssignor).
+    Skips members that aren't subscribed to a topic. Matches Kafka's RoundRobinAssignor.
     """
 
     name = "roundrobin"
@@ -31,7 +28,7 @@ class RoundRobinAssignor(Assignor):
         subscriptions = [frozenset(member.topics) for member in ordered]
         place = 0
         for partition in partitions_of(topics_to_assign(members, counts), counts):
-            # Somebody is subscribed to it, or it would not be here.
+            # This terminates because every topic here has at least one subscriber.
             while partition.topic not in subscriptions[place]:
                 place = (place + 1) % len(ordered)
             assigned[ordered[place].member_id].append(partition)

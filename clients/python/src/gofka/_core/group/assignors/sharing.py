@@ -1,8 +1,8 @@
-"""How the sticky assignors share out: everybody keeps what they have as far as balance allows, what is
-free goes to those with the least. Where all subscribe to the same topics the result is as even as can
-be with as few moves as can be; where they do not, no single move would make it more even.
+"""The balancing algorithm behind the sticky assignors.
 
-Place in the flow: sticky.py calls it with what members say they have.
+Members keep their partitions as far as balance allows, and free partitions go to the least loaded
+members. With identical subscriptions, the result is as even as possible with the fewest moves.
+Otherwise, no single move can make it more even.
 """
 
 from __future__ import annotations
@@ -14,7 +14,7 @@ from .assignor import Assignments, GroupMember, member_order, partitions_of, top
 
 
 class Claim(NamedTuple):
-    """What a member says it has."""
+    """Partitions that a member claims to own."""
 
     member: GroupMember
     owned: Sequence[TopicPartition]
@@ -25,7 +25,7 @@ class _Share:
     def __init__(self, member_id: str, topics: Set[str]) -> None:
         self.member_id = member_id
         self.topics = topics
-        #: In the order they came; a dictionary for its order and its quick look-up.
+        #: A dict used as an ordered set.
         self.partitions: Dict[TopicPartition, None] = {}
 
 
@@ -49,7 +49,7 @@ def share_out(claims: Sequence[Claim], counts: Mapping[str, int]) -> Assignments
 
 
 def _owners(claims: Sequence[Claim]) -> Dict[TopicPartition, str]:
-    """Of several claims that of the latest generation counts; of two in one generation, none."""
+    """Resolve conflicting claims: the latest generation wins, and a tie leaves the partition unowned."""
     owners: Dict[TopicPartition, Tuple[int, str]] = {}
     for claim in claims:
         member_id = claim.member.member_id
@@ -63,12 +63,12 @@ def _owners(claims: Sequence[Claim]) -> Dict[TopicPartition, str]:
 
 
 def _share_evenly(shares: List[_Share], everything: List[TopicPartition]) -> None:
-    """Any member may have any partition: the sizes are known beforehand, and so is who keeps how many."""
+    """Balance members with identical subscriptions, whose quotas can be computed up front."""
     if not shares:
         return
     least, extras = divmod(len(everything), len(shares))
     quotas = []
-    # Whoever has enough for an extra one keeps it: that saves a move.
+    # Give the extra slots to members that already fill them, which avoids moves.
     for share in shares:
         has_extra = extras > 0 and len(share.partitions) > least
         extras -= has_extra
@@ -97,12 +97,12 @@ def _share_as_possible(shares: List[_Share], everything: List[TopicPartition]) -
     for topic, _ in everything:
         if topic not in candidates:
             candidates[topic] = [share for share in shares if topic in share.topics]
-    # Those that few may have come first: the others can still even things out.
+    # Assign the most constrained partitions first, so that the rest can even out the load.
     free = _free(shares, everything)
     free.sort(key=lambda partition: len(candidates[partition.topic]))
     for partition in free:
         _least_loaded(candidates[partition.topic]).partitions[partition] = None
-    # Each move makes the sum of the squares of all loads smaller, so this ends.
+    # This terminates because each move reduces the sum of the squared loads.
     while any(_give_away(share, candidates) for share in shares):
         pass
 
@@ -112,7 +112,7 @@ def _least_loaded(shares: List[_Share]) -> _Share:
 
 
 def _give_away(giver: _Share, candidates: Dict[str, List[_Share]]) -> bool:
-    """One partition to somebody who has at least two less."""
+    """Move one partition to a member that has at least two fewer."""
     for partition in giver.partitions:
         taker = _least_loaded(candidates[partition.topic])
         if len(taker.partitions) + 2 <= len(giver.partitions):

@@ -1,10 +1,8 @@
-"""The sticky assignors: balanced, and as much as can be stays where it is.
+"""The sticky assignors balance partitions while moving as few as possible. sharing.py has the algorithm.
 
-Place in the flow: see assignor.py. sharing.py is how they share out.
-
-What they write into a member's subscription is, byte for byte, what Kafka's StickyAssignor and
-CooperativeStickyAssignor do, so that members written in Java and ours share a group. No version
-stands in front: whoever reads tries the newest first.
+Their user data is byte-compatible with Kafka's StickyAssignor and CooperativeStickyAssignor, so Java and
+Python members can share a group. The data has no version prefix, so readers infer the version from its
+length.
 """
 
 from __future__ import annotations
@@ -21,7 +19,7 @@ _SHORT = struct.Struct(">h")
 
 
 class StickyAssignor(Assignor):
-    """Members give everything up for a rebalance and remember in their user data what they had."""
+    """Members give up all partitions for a rebalance and report their previous ones in the user data."""
 
     name = "sticky"
 
@@ -48,10 +46,10 @@ class StickyAssignor(Assignor):
 
 
 class CooperativeStickyAssignor(Assignor):
-    """Members keep what they own while a rebalance goes on.
+    """Members keep their partitions during a rebalance (KIP-429).
 
-    What is to move is first taken from its owner and given to nobody; the owner gives it up and joins
-    again, and in that second rebalance it is free (KIP-429).
+    A partition that has to move is first left unassigned. Its owner gives it up and rejoins, and the
+    second rebalance assigns it to the new owner.
     """
 
     name = "cooperative-sticky"
@@ -75,14 +73,14 @@ class CooperativeStickyAssignor(Assignor):
 
 
 def _generation(member: GroupMember) -> int:
-    """Older clients have no field of their own for it."""
+    """Return the member's generation. Older clients send it in the user data."""
     if member.generation_id >= 0 or member.user_data is None or len(member.user_data) < 4:
         return member.generation_id
     return int(_INT.unpack_from(member.user_data)[0])
 
 
 def read_sticky(data: Optional[bytes]) -> Tuple[List[TopicPartition], int]:
-    """Nothing where it cannot be read: the member is then one that had nothing."""
+    """Decode the sticky user data. Unreadable data means the member owned nothing."""
     if data is None:
         return [], -1
     owned = []
@@ -105,5 +103,5 @@ def read_sticky(data: Optional[bytes]) -> Tuple[List[TopicPartition], int]:
 
 def _bounded(count: int, data: bytes) -> int:
     if not 0 <= count <= len(data):
-        raise ValueError("a count that cannot be")
+        raise ValueError("invalid count")
     return count
