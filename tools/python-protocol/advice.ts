@@ -24,8 +24,7 @@ const rights = "Ask for an ACL that allows it";
 const newer = "Only one process may use this id; close this client";
 const rejoin = "The consumer rejoins automatically; commit sooner after each poll";
 const position = "Seek, or set auto_offset_reset to earliest or latest";
-const smaller =
-  "Send smaller records, or raise the topic's max.message.bytes and max_request_size";
+const smaller = "Send smaller records, or raise the topic's max.message.bytes and max_request_size";
 const replicas =
   "The client retries; if this persists, check for offline brokers and review min.insync.replicas";
 const topicRules = "Use 1 to 249 characters from a-z, A-Z, 0-9, '.', '_' and '-'";
@@ -65,10 +64,12 @@ const advice: Readonly<Partial<Record<ErrorName, string>>> = {
   UNSUPPORTED_VERSION: "The broker is too old or too new for this call",
   TOPIC_ALREADY_EXISTS: "Use the existing topic, or choose another name",
   INVALID_PARTITIONS: "Use a number greater than the current partition count",
-  INVALID_REPLICATION_FACTOR: "Use a value between 1 and the number of brokers, or -1 for the broker's default",
+  INVALID_REPLICATION_FACTOR:
+    "Use a value between 1 and the number of brokers, or -1 for the broker's default",
   INVALID_CONFIG: "Check the config names and values",
   POLICY_VIOLATION: "Ask the cluster's operator about its policy",
-  OUT_OF_ORDER_SEQUENCE_NUMBER: "Earlier records were lost; close this producer and check the topic",
+  OUT_OF_ORDER_SEQUENCE_NUMBER:
+    "Earlier records were lost; close this producer and check the topic",
   INVALID_PRODUCER_EPOCH: newer,
   PRODUCER_FENCED: newer,
   FENCED_INSTANCE_ID: "Another member uses this group_instance_id; give each its own",

@@ -101,7 +101,7 @@ def written(method, lines, waiting, docstring):
             edits.append((node.lineno, node.col_offset, len(node.id), ASYNC_NAMES[node.id]))
     first = min([method.lineno, *(each.lineno for each in method.decorator_list)])
     text = lines[first - 1 : method.end_lineno]
-    # Of two edits at the same position, the outer one was found first and must be applied last.
+    # When two edits share a position, the outer one was found first and must be applied last.
     for line, column, removed, inserted in sorted(edits[::-1], key=lambda edit: edit[:2], reverse=True):
         old = text[line - first]
         text[line - first] = old[:column] + inserted + old[column + removed :]

@@ -75,7 +75,8 @@ OPTIONS = {
     "max_partition_fetch_bytes": "Maximum data per partition in one fetch. A larger batch is still returned.",
     "fetch_buffer_bytes": "Maximum data to prefetch.",
     "max_poll_records": "Maximum records that one poll returns.",
-    "max_poll_interval_ms": "Maximum time between polls. After that, the consumer leaves its group until it polls again.",
+    "max_poll_interval_ms": "Maximum time between polls. After that, the consumer leaves its group "
+    "until it polls again.",
     "session_timeout_ms": "Time without a heartbeat after which a member is removed (`classic` protocol).",
     "heartbeat_interval_ms": "Interval between heartbeats (`classic` protocol).",
     "consumer_timeout_ms": "Time without a record after which iteration ends.",

@@ -324,7 +324,9 @@ class Producer:
                 left = deadline - time.monotonic()
                 if left <= 0:
                     seconds = self._config.block_s
-                    raise BufferFullError(f"the buffer is still full after {seconds:.3g} s, with {accumulator.used} bytes queued")
+                    raise BufferFullError(
+                        f"the buffer is still full after {seconds:.3g} s, with {accumulator.used} bytes queued"
+                    )
                 if not accumulator.is_full:
                     accumulator.is_full = True
                     if not accumulator.wake_posted:

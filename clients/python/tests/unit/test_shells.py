@@ -115,9 +115,9 @@ def with_consumer(use):
     """Run `use` with a consumer whose broker is unreachable."""
 
     async def run():
-        with socket.socket() as nobody:
-            nobody.bind(("127.0.0.1", 0))
-            async with Consumer(bootstrap_servers="%s:%d" % nobody.getsockname()) as consumer:
+        with socket.socket() as unused:
+            unused.bind(("127.0.0.1", 0))
+            async with Consumer(bootstrap_servers="%s:%d" % unused.getsockname()) as consumer:
                 await consumer.assign([TopicPartition("t", 0)])
                 await use(consumer)
 

@@ -30,7 +30,9 @@ def add_to(commands: Any) -> None:
     parser.add_argument("-c", "--count", type=int, help="exit after this many records")
     parser.add_argument("-e", "--exit-at-end", action="store_true", help="exit after reading all existing records")
     parser.add_argument("-J", "--json", action="store_true", help="print each record as a JSON object")
-    parser.add_argument("-K", "--key-separator", metavar="TEXT", help="print the key and this separator before each value")
+    parser.add_argument(
+        "-K", "--key-separator", metavar="TEXT", help="print the key and this separator before each value"
+    )
     parser.add_argument("-q", "--quiet", action="store_true", help="don't show progress")
 
 
@@ -108,7 +110,9 @@ def _check_topic(consumer: Any, topic: str, partition: Optional[int]) -> None:
     if not known:
         raise GofkaError(f"topic {topic} does not exist; run `gofka-py topics list` to see all topics")
     if partition is not None and partition not in known:
-        raise GofkaError(f"topic {topic} has {len(known)} partitions, numbered from 0; partition {partition} does not exist")
+        raise GofkaError(
+            f"topic {topic} has {len(known)} partitions, numbered from 0; partition {partition} does not exist"
+        )
 
 
 def _choose(consumer: Any, options: argparse.Namespace, where: str) -> None:

@@ -17,7 +17,10 @@ def add_to(commands: Any) -> None:
     parser = subcommand(commands, "produce", "Write each input line as a record.", run)
     parser.add_argument("topic")
     parser.add_argument("files", nargs="*", help="files to read (default: standard input)")
-    parser.add_argument("-K", "--key-separator", metavar="TEXT", help=r"split each line into key and value at this separator, such as : or \t")
+    parser.add_argument(
+        "-K", "--key-separator", metavar="TEXT",
+        help=r"split each line into key and value at this separator, such as : or \t",
+    )
     parser.add_argument("-k", "--key", help="key for all records")
     parser.add_argument("-p", "--partition", type=int, help="partition to write to (default: chosen by key)")
     parser.add_argument(

@@ -124,7 +124,9 @@ class ConsumerCore(HandOut):
         :param is_woken: returns True if `wakeup` was called before the wait started.
         """
         if self.membership is None and not self.partitions and self._subscription.is_empty:
-            raise IllegalStateError("the consumer has nothing to read: subscribe() to topics or assign() partitions first")
+            raise IllegalStateError(
+                "the consumer has nothing to read: subscribe() to topics or assign() partitions first"
+            )
         if self.attention or self.has_records() or is_woken():
             return
         self.is_polling = True

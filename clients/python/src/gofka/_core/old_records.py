@@ -46,7 +46,9 @@ def _messages(data: bytes, check_crcs: bool) -> Iterator[_Message]:
         offset, size, crc, magic, attributes = _start.unpack_from(data, at)
         end = at + _START_BYTES + size
         if size < SIZE_MIN or end > len(data) or magic not in (0, 1):
-            raise CorruptBatchError(f"the message at offset {offset} has an invalid format ({magic}) or size ({size} bytes)")
+            raise CorruptBatchError(
+                f"the message at offset {offset} has an invalid format ({magic}) or size ({size} bytes)"
+            )
         if check_crcs and crc32(memoryview(data)[at + _CHECKED_FROM : end]) != crc:
             raise CorruptBatchError(f"checksum mismatch in the message at offset {offset}")
         at += _start.size
@@ -130,7 +132,9 @@ class OldBatch:
 def _inner(outer: _Message, data: bytes, check_crcs: bool) -> Iterator[_Message]:
     messages = list(_messages(data, check_crcs))
     if not messages or any(each.magic != outer.magic or each.attributes & _CODEC_MASK for each in messages):
-        raise CorruptBatchError(f"the compressed message at offset {outer.offset} has missing or invalid inner messages")
+        raise CorruptBatchError(
+            f"the compressed message at offset {outer.offset} has missing or invalid inner messages"
+        )
     # Inner offsets are relative in format 1 and absolute in format 0.
     base = outer.offset - messages[-1].offset if outer.magic == 1 else 0
     has_append_time = outer.magic == 1 and outer.attributes & _APPEND_TIME

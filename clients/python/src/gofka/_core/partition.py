@@ -60,7 +60,9 @@ def whole_batches(data: memoryview, fetch_offset: int) -> Tuple[memoryview, int,
             last_offset, length = _MESSAGE_START.unpack_from(data, at)
             epoch_of_batch, length_min = -1, SIZE_MIN
         if length < length_min or magic > 2:
-            raise CorruptBatchError(f"the batch after offset {next_offset - 1} has an invalid format ({magic}) or size ({length} bytes)")
+            raise CorruptBatchError(
+                f"the batch after offset {next_offset - 1} has an invalid format ({magic}) or size ({length} bytes)"
+            )
         if length + _OVERHEAD > size - at:
             break
         at += length + _OVERHEAD

@@ -73,7 +73,9 @@ class ProducerCore:
         """
         if not isinstance(headers, (Mapping, Iterable)) or isinstance(headers, (str, bytes)):
             # Probably a positional argument: other clients order the arguments of `send` differently.
-            raise SerializationError(f"headers must be pairs of name and bytes, not {headers!r}; try passing arguments by keyword")
+            raise SerializationError(
+                f"headers must be pairs of name and bytes, not {headers!r}; try passing arguments by keyword"
+            )
         pairs = list(headers.items() if isinstance(headers, Mapping) else headers)
         for pair in pairs:
             legal = isinstance(pair, tuple) and len(pair) == 2 and isinstance(pair[0], str)
@@ -93,7 +95,9 @@ class ProducerCore:
         except TypeError:
             stamp = _STAMP_MAX
         if abs(stamp) >= _STAMP_MAX:
-            raise SerializationError(f"timestamp_ms must be an integer number of milliseconds since the Unix epoch, not {given!r}")
+            raise SerializationError(
+                f"timestamp_ms must be an integer number of milliseconds since the Unix epoch, not {given!r}"
+            )
         return stamp
 
     def check_size(

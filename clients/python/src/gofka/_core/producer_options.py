@@ -66,7 +66,9 @@ class ProducerConfig:
             try:
                 compress(self.codec, b"any", level)
             except Exception as error:
-                raise ConfigurationError(f"compression_level {level} is not valid for {compression}: {error}") from error
+                raise ConfigurationError(
+                    f"compression_level {level} is not valid for {compression}: {error}"
+                ) from error
         self.request_bytes_max = reader.integer("max_request_size", 1 << 20, 2048)
         self.batch_bytes = min(reader.integer("batch_size", 16_384), self.request_bytes_max)
         self.linger_s = reader.seconds("linger_ms", 0)

@@ -224,7 +224,9 @@ class Sender(Deliveries):
             try:
                 batch.sealed = batch.sealed or self._seal(batch)
             except Exception as error:  # Out of memory, or the codec failed.
-                wrapped = SerializationError(f"{batch.part.topic}-{batch.part.number}: building a batch raised {error!r}")
+                wrapped = SerializationError(
+                    f"{batch.part.topic}-{batch.part.number}: building a batch raised {error!r}"
+                )
                 wrapped.__cause__ = error
                 batches.remove(batch)
                 self._failed(batch, wrapped)

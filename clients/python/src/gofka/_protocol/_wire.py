@@ -21,7 +21,9 @@ _i = _Packer(">i")
 def refuse(field: str, version: int) -> NoReturn:
     from ..errors import UnsupportedVersionError
 
-    raise UnsupportedVersionError(f"{field} cannot be sent: version {version} of the request, the newest that the broker supports, lacks it")
+    raise UnsupportedVersionError(
+        f"{field} cannot be sent: version {version} of the request, the newest that the broker supports, lacks it"
+    )
 
 
 def write_uvarint(w: bytearray, value: int) -> None:

@@ -282,7 +282,9 @@ class Producer:
             left = deadline - time.monotonic()
             if left <= 0:
                 seconds = self._config.block_s
-                raise BufferFullError(f"the buffer is still full after {seconds:.3g} s, with {accumulator.used} bytes queued")
+                raise BufferFullError(
+                    f"the buffer is still full after {seconds:.3g} s, with {accumulator.used} bytes queued"
+                )
             accumulator.is_full = True
             self._wake()
             await self._shell.run(lambda: progress.wait(left))

@@ -248,7 +248,9 @@ class TopicsAdmin(AdminBase):
         EARLIEST and LATEST.
         """
         if isolation_level not in ("read_uncommitted", "read_committed"):
-            raise ConfigurationError(f"isolation_level must be read_uncommitted or read_committed, not {isolation_level!r}")
+            raise ConfigurationError(
+                f"isolation_level must be read_uncommitted or read_committed, not {isolation_level!r}"
+            )
         times = {TopicPartition(*tp): int(spec) for tp, spec in topic_partition_specs.items()}
         committed = isolation_level == "read_committed"
         return await list_offsets(self.client, times, self._limit(timeout_ms), committed)

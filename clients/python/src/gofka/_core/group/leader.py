@@ -41,7 +41,9 @@ class GroupLeader:
         """
         assignor = self._assignors.get(answer.protocol_name or "")
         if assignor is None:
-            raise IllegalStateError(f"the group uses assignor {answer.protocol_name!r}, which this consumer does not have")
+            raise IllegalStateError(
+                f"the group uses assignor {answer.protocol_name!r}, which this consumer does not have"
+            )
         members = [
             read_subscription(each.member_id, each.group_instance_id, each.metadata)
             for each in answer.members
