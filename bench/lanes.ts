@@ -7,7 +7,8 @@ import { spawn } from "node:child_process";
 import { createInterface } from "node:readline";
 import { parseArgs } from "node:util";
 import { BufferPool } from "../protocol/src/base/buffer-pool.ts";
-import { LentBuffers } from "../src/base/lent-buffers.ts";
+import type { Lease } from "../src/base/lease.ts";
+import { LeasePool, release } from "../src/base/lease.ts";
 import { grpcPeers } from "../src/net/peers.ts";
 import { tcpSockets } from "../src/net/sockets.ts";
 import { acceptBulk, BULK_PREFIX, dialBulk } from "../src/runtime/peers/bulk-stream.ts";
@@ -26,7 +27,7 @@ const host = "127.0.0.1";
 /** The number of unacknowledged messages that a follower allows. */
 const IN_FLIGHT = 8;
 const ROUND_TRIPS = 10_000;
-const buffers = new LentBuffers(new BufferPool(8 * PEER_MESSAGE_BYTES_MAX), 64 * 1024);
+const buffers = new LeasePool(new BufferPool(8 * PEER_MESSAGE_BYTES_MAX), 64 * 1024);
 const ports = { clock: realClock, disk: { ...memoryDisk(), buffers }, sockets: tcpSockets };
 const { values: given } = parseArgs({
   options: {
@@ -59,7 +60,8 @@ function receiving(stream: PeerStream): PeerStreamEvents {
       const decoded = decodePeerMessage(bytes);
       if (!decoded.ok) throw new Error(decoded.detail);
       stream.send(...peerMessageParts(["have", bytes.length]));
-      buffers.recycle(bytes.buffer as ArrayBuffer);
+      const [, { bytes: blob }] = decoded.value as [string, { bytes: Lease }];
+      release(blob);
     },
     drained: () => {},
     closed: () => {

@@ -4,6 +4,7 @@
 // code runs on a worker thread, on the main thread and in the simulator.
 
 import type { Outcome } from "../../protocol/src/base/outcome.ts";
+import type { Lease } from "../base/lease.ts";
 import type {
   ListenOptions,
   LogLevel,
@@ -47,7 +48,11 @@ export type ReplyTo<R> = { readonly worker: number; readonly callId: number; rea
 /** Names an actor kind for `spawn`, so that spawning only requires importing its messages.ts. */
 export type Spawnable<Settings> = { readonly kind: string; readonly settings?: Settings };
 
-/** An actor's side effects. They're executed in order after the handler returns. */
+/**
+ * An actor's side effects. They're executed in order after the handler returns.
+ *
+ * A `Lease` in a message to another actor is handed over to that actor, on whichever worker.
+ */
 export interface Outbox<Self extends Protocol> {
   readonly self: ActorRef<Self>;
   /** Index of this actor's worker. */
@@ -112,12 +117,6 @@ export interface Outbox<Self extends Protocol> {
   /** For actors that talk to other nodes. Events arrive as `PeerCasts` or `BulkCasts`. */
   peer(command: PeerCommand): void;
 
-  /**
-   * Declares that this actor is the only owner of `buffer` and sends it to one other actor as a
-   * single blob. If that actor is on another worker, the buffer is transferred instead of copied.
-   */
-  giveAway(buffer: ArrayBuffer): void;
-
   log(level: LogLevel, event: string, fields: Readonly<Record<string, unknown>>): void;
   /** Records a tracing span. Ignored if tracing is off. */
   span(span: Span): void;
@@ -133,6 +132,8 @@ export type SocketCommand =
       readonly do: "write";
       readonly connectionId: number;
       readonly chunks: readonly Uint8Array[];
+      /** The leases that `chunks` borrow from. They're released once the chunks have been sent. */
+      readonly leases?: readonly Lease[] | undefined;
       /** Send `connectionBuffered` even if the write completes immediately. */
       readonly reportBuffered?: boolean;
     }
@@ -184,9 +185,8 @@ export type NodeRun = { readonly nodeId: number; readonly incarnationId: string 
  *
  * The last two report any loss, and apply backpressure (`BulkCasts`).
  *
- * The bulk lane doesn't copy blobs, so don't modify them after `send`. Once they're sent, each lent
- * buffer is recycled, once per message. All blobs of a received message share one lent buffer,
- * which the receiver should `recycle` once.
+ * The bulk lane doesn't copy blobs, so don't modify them after `send`. Each blob of a message that
+ * it receives is a lease.
  */
 export type PeerCommand =
   /**
@@ -213,6 +213,8 @@ export type PeerCommand =
         readonly do: "send";
         readonly channel: string;
         readonly message: unknown;
+        /** The leases that the message's blobs borrow from. The bulk lane releases them. */
+        readonly leases?: readonly Lease[] | undefined;
       });
 
 /** Control lane events. Mix these into the actor's protocol. Messages are unvalidated. */

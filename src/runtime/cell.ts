@@ -40,7 +40,6 @@ export type Note =
   | { note: "stopActor"; ref: ActorRef<Protocol> }
   | { note: "socket"; command: SocketCommand }
   | { note: "peer"; command: PeerCommand }
-  | { note: "giveAway"; buffer: ArrayBuffer }
   | { note: "log"; level: LogLevel; event: string; fields: Readonly<Record<string, unknown>> }
   | { note: "span"; span: Span }
   | { note: "stopNode"; reason: string };
@@ -138,10 +137,6 @@ export class CellOutbox implements Outbox<Protocol> {
 
   peer(command: PeerCommand): void {
     this.cell.notes.push({ note: "peer", command });
-  }
-
-  giveAway(buffer: ArrayBuffer): void {
-    this.cell.notes.push({ note: "giveAway", buffer });
   }
 
   log(level: LogLevel, event: string, fields: Readonly<Record<string, unknown>>): void {

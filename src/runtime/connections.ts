@@ -4,6 +4,8 @@
 import { joined } from "../../protocol/src/base/bytes.ts";
 import type { Outcome } from "../../protocol/src/base/outcome.ts";
 import { success } from "../../protocol/src/base/outcome.ts";
+import type { Lease } from "../base/lease.ts";
+import { release } from "../base/lease.ts";
 import type { SocketCommand } from "./actor.ts";
 import type { Cell } from "./cell.ts";
 import { hasBulkPrefix, BULK_PREFIX } from "./peers/bulk-stream.ts";
@@ -12,8 +14,8 @@ import type { Worker } from "./worker.ts";
 
 type Owned<T> = { readonly owner: Cell; readonly value: T };
 type OwnedConnection = Owned<Connection> & {
-  /** Buffers of pending writes. They're recycled once the writes have been sent. */
-  readonly leaving: ArrayBuffer[];
+  /** Leases of pending writes. */
+  readonly leaving: Lease[];
   readonly sniffer: ConnectionSniffer;
 };
 
@@ -107,7 +109,7 @@ export class Connections {
     const events: ConnectionEvents = {
       bytes: (bytes) => this.notify(owner, "bytesReceived", { connectionId, bytes }),
       drained: () => {
-        this.recycle(connectionId);
+        this.releaseSent(connectionId);
         this.notify(owner, "connectionDrained", { connectionId });
       },
       closed: (fault) => {
@@ -148,26 +150,22 @@ export class Connections {
   }
 
   private write(owner: Cell, command: Extract<SocketCommand, { do: "write" }>): void {
-    const { connectionId, chunks, reportBuffered = false } = command;
+    const { connectionId, chunks, leases, reportBuffered = false } = command;
     const connection = this.connections.get(connectionId);
     if (connection === undefined) return;
     connection.value.write(chunks);
-    const bytesMin = this.worker.ports.disk.buffers?.bytesMin ?? Infinity;
-    for (const { buffer } of chunks) {
-      if (buffer.byteLength < bytesMin || !(buffer instanceof ArrayBuffer)) continue;
-      connection.leaving.push(buffer);
-    }
+    if (leases !== undefined) for (const lease of leases) connection.leaving.push(lease);
     const bufferedBytes = connection.value.bufferedBytes();
-    if (bufferedBytes === 0) this.recycle(connectionId);
+    if (bufferedBytes === 0) this.releaseSent(connectionId);
     if (bufferedBytes > 0 || reportBuffered) {
       this.notify(owner, "connectionBuffered", { connectionId, bufferedBytes });
     }
   }
 
-  /** Recycles the connection's buffers after all its writes have been sent. */
-  private recycle(connectionId: number): void {
+  /** Call when all of the connection's writes have been sent. */
+  private releaseSent(connectionId: number): void {
     const leaving = this.connections.get(connectionId)?.leaving ?? [];
-    for (const buffer of leaving.splice(0)) this.worker.ports.disk.buffers?.recycle(buffer);
+    for (const lease of leaving.splice(0)) release(lease);
   }
 
   private notify(owner: Cell, kind: string, args: unknown): void {

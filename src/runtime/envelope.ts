@@ -1,13 +1,15 @@
 // The envelope that carries messages between workers. Its head is a msgpack list of messages in
-// which each byte blob is replaced by an index. The blobs travel next to it. They're transferred if
-// the sender gave them away, and otherwise copied to their exact size, since a buffer can only be
-// transferred once.
+// which each byte blob is replaced by an index. The blobs travel next to it. A blob that's the only
+// lease on its buffer is transferred. Any other blob is copied. A lease always ends at the sender
+// and arrives as a new one, and borrowed bytes arrive as a plain copy.
 
 // The main "msgpackr" entry also loads streams and a native string decoder, which we don't need.
 import { addExtension, Packr } from "msgpackr/pack";
 import { assert } from "../../protocol/src/base/assert.ts";
 import type { FaultCode } from "../../protocol/src/base/outcome.ts";
-import type { Envelope, ReadBuffers } from "./ports.ts";
+import type { LeasePool } from "../base/lease.ts";
+import { detach, isLease, release } from "../base/lease.ts";
+import type { Envelope } from "./ports.ts";
 
 export type TellMessage = readonly ["tell", kind: string, key: string, name: string, args: unknown];
 export type CallMessage = readonly [
@@ -28,16 +30,22 @@ export const BLOB_EXTENSION = 0x10;
 // The extension callbacks take no context argument, so the current envelope's blobs are kept here.
 // Packing and unpacking are synchronous and never nest.
 let currentBlobs: Uint8Array[] = [];
+/** Between workers, a lease is written as its index's bitwise complement. Never between nodes. */
+let marksLeases = false;
+let receivingPool: LeasePool | undefined;
 
 addExtension({
   Class: Uint8Array,
   type: BLOB_EXTENSION,
   write(blob: Uint8Array): number {
-    return currentBlobs.push(blob) - 1;
+    const index = currentBlobs.push(blob) - 1;
+    return marksLeases && isLease(blob) ? ~index : index;
   },
   read(index: number): Uint8Array {
-    const blob = currentBlobs[index];
+    const isMarked = marksLeases && index < 0;
+    const blob = currentBlobs[isMarked ? ~index : index];
     assert(blob !== undefined, `envelope names blob ${index} of ${currentBlobs.length}`);
+    if (isMarked) receivingPool?.adopt(blob);
     return blob;
   },
 });
@@ -46,12 +54,16 @@ addExtension({
 const packr = new Packr({ useRecords: false });
 
 /** Encodes plain data as a head and the blobs that it refers to. */
-export function packWithBlobs(value: unknown): {
+export function packWithBlobs(
+  value: unknown,
+  isForWorker = false,
+): {
   readonly head: Uint8Array<ArrayBuffer>;
   readonly blobs: readonly Uint8Array[];
 } {
   const blobs: Uint8Array[] = [];
   currentBlobs = blobs;
+  marksLeases = isForWorker;
   // `pack` returns a view of its own pool, which the next call overwrites.
   const packed = packr.pack(value);
   const head = new Uint8Array(packed.byteLength);
@@ -60,8 +72,13 @@ export function packWithBlobs(value: unknown): {
   return { head, blobs };
 }
 
-export function unpackWithBlobs(head: Uint8Array, blobs: readonly Uint8Array[]): unknown {
+export function unpackWithBlobs(
+  head: Uint8Array,
+  blobs: readonly Uint8Array[],
+  isFromWorker = false,
+): unknown {
   currentBlobs = [...blobs];
+  marksLeases = isFromWorker;
   try {
     return packr.unpack(head);
   } finally {
@@ -69,33 +86,22 @@ export function unpackWithBlobs(head: Uint8Array, blobs: readonly Uint8Array[]):
   }
 }
 
-/**
- * A buffer in `given` is transferred if only one blob refers to it. Other blobs are copied, into
- * `buffers` if provided.
- */
-export function encodeEnvelope(
-  messages: readonly WorkerMessage[],
-  given: ReadonlySet<ArrayBuffer>,
-  buffers?: Pick<ReadBuffers, "copy">,
-): Envelope {
-  const { head, blobs: found } = packWithBlobs(messages);
-
-  const counts = new Map<ArrayBufferLike, number>();
-  for (const blob of found) counts.set(blob.buffer, (counts.get(blob.buffer) ?? 0) + 1);
-  const moved = new Set<ArrayBuffer>([head.buffer]);
-  const blobs = found.map((blob) => {
-    const buffer = blob.buffer;
-    if (buffer instanceof ArrayBuffer && given.has(buffer) && counts.get(buffer) === 1) {
-      moved.add(buffer);
-      return blob;
-    }
-    const copy = buffers?.copy(blob) ?? new Uint8Array(blob);
-    moved.add(copy.buffer);
-    return copy;
-  });
-  return { head, blobs, transfer: [...moved] };
+/** Ends the leases in the messages. Copies go into buffers from `pool`, if provided. */
+export function encodeEnvelope(messages: readonly WorkerMessage[], pool?: LeasePool): Envelope {
+  const { head, blobs: found } = packWithBlobs(messages, true);
+  // Copy before releasing, since a later blob may be borrowed from an earlier one.
+  const blobs = found.map((blob) =>
+    isLease(blob) && detach(blob) ? blob : (pool?.copyForTransfer(blob) ?? new Uint8Array(blob)),
+  );
+  for (const blob of found) if (isLease(blob)) release(blob);
+  return { head, blobs, transfer: [head.buffer, ...blobs.map(({ buffer }) => buffer)] };
 }
 
-export function decodeEnvelope(envelope: Pick<Envelope, "head" | "blobs">): WorkerMessage[] {
-  return unpackWithBlobs(envelope.head, envelope.blobs) as WorkerMessage[];
+/** The buffers of the leases join `pool` when the receivers release them. */
+export function decodeEnvelope(
+  { head, blobs }: Pick<Envelope, "head" | "blobs">,
+  pool?: LeasePool,
+): WorkerMessage[] {
+  receivingPool = pool;
+  return unpackWithBlobs(head, blobs, true) as WorkerMessage[];
 }

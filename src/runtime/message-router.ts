@@ -6,13 +6,14 @@ import { assert } from "../../protocol/src/base/assert.ts";
 import { lengthOf } from "../../protocol/src/base/bytes.ts";
 import { failure, success } from "../../protocol/src/base/outcome.ts";
 import type { Fault } from "../../protocol/src/base/outcome.ts";
+import type { LeasePool } from "../base/lease.ts";
 import type { ActorRef, Protocol, ReplyTo } from "./actor.ts";
 import type { PendingCalls, Waiter } from "./calls.ts";
 import type { AnyKind, Cell, HeldCall, TurnQueue } from "./cell.ts";
 import { methodOf, weightOf } from "./cell.ts";
 import type { WorkerMessage } from "./envelope.ts";
 import { encodeEnvelope } from "./envelope.ts";
-import type { WorkerPorts, Links, ReadBuffers } from "./ports.ts";
+import type { WorkerPorts, Links } from "./ports.ts";
 
 /** The slot of a call that hasn't been delivered yet. */
 const NONE = -1;
@@ -24,15 +25,13 @@ function releaseCall(cell: Cell, call: ReplyTo<unknown>): void {
 }
 
 export class MessageRouter {
-  /** Buffers that actors have given away since the last flush. */
-  readonly given = new Set<ArrayBuffer>();
   envelopesSent = 0;
   envelopeBytesSent = 0;
   private readonly kinds = new Map<string, AnyKind>();
   private readonly cells = new Map<string, Map<string, Cell>>();
   private readonly outgoing: (WorkerMessage[] | undefined)[];
   private readonly links: Links;
-  private readonly buffers: ReadBuffers | undefined;
+  private readonly buffers: LeasePool | undefined;
   private readonly calls: PendingCalls;
   private readonly queue: TurnQueue;
 
@@ -221,12 +220,10 @@ export class MessageRouter {
       const messages = this.outgoing[worker];
       if (messages === undefined) continue;
       this.outgoing[worker] = undefined;
-      const envelope = encodeEnvelope(messages, this.given, this.buffers);
+      const envelope = encodeEnvelope(messages, this.buffers);
       this.envelopesSent += 1;
       this.envelopeBytesSent += envelope.head.length + lengthOf(envelope.blobs);
       this.links.post(worker, envelope);
     }
-    // A buffer that was given away but not transferred may be reused before the next flush.
-    if (this.given.size > 0) this.given.clear();
   }
 }

@@ -14,6 +14,7 @@ import type {
   Random,
   SocketAddress,
 } from "../../protocol/src/ports.ts";
+import type { Lease, LeasePool } from "../base/lease.ts";
 
 export type {
   Clock,
@@ -55,7 +56,7 @@ type DiskOperations = {
   /** Returns up to `length` bytes in their own ArrayBuffer, fewer only at the end of the file. */
   read: {
     args: { path: string; position: number; length: number };
-    result: Uint8Array<ArrayBuffer>;
+    result: Lease;
   };
   size: { args: { path: string }; result: number };
   /**
@@ -104,23 +105,7 @@ export interface Disk {
     done: (outcome: Outcome<unknown>) => void,
   ): Outcome<unknown> | undefined;
   /** If omitted, every read allocates a fresh buffer. */
-  readonly buffers?: ReadBuffers;
-}
-
-/** Reference-counted buffers for disk reads, peer messages and copies. Ignores other buffers. */
-export interface ReadBuffers {
-  /** Smaller buffers aren't pooled, so they needn't be recycled. */
-  readonly bytesMin: number;
-  /** Releases one reference. The buffer can be reused once all holders have recycled it. */
-  recycle(buffer: ArrayBuffer): void;
-  /** Adds a reference, which needs its own `recycle`. */
-  retain(buffer: ArrayBuffer): void;
-  /** Adds a buffer that was transferred from another worker to this pool, with one reference. */
-  adopt(buffer: ArrayBuffer): void;
-  /** Returns `length` uninitialized bytes, with one reference. */
-  take(length: number): Uint8Array<ArrayBuffer>;
-  /** Returns a copy, with one reference. */
-  copy(bytes: Uint8Array): Uint8Array<ArrayBuffer>;
+  readonly buffers?: LeasePool;
 }
 
 // ---------------------------------------------------------------- Sockets
@@ -305,6 +290,8 @@ export interface PeerStream {
    * mark: the message was accepted, but wait for `drained` before sending more.
    */
   send(...parts: readonly Uint8Array[]): boolean;
+  /** Releases the leases once all messages so far have been sent. Only the bulk lane has it. */
+  releaseWhenSent?(leases: readonly Lease[]): void;
   close(): void;
 }
 

@@ -118,20 +118,6 @@ function startEffect(worker: Worker, effect: Effect, waiter: Waiter): void {
     case "sleep":
       worker.deadlines.start(effect.delayMs, () => waiter.settle(success(null)));
       return;
-    case "recycle":
-    case "retain":
-    case "adopt":
-      worker.ports.disk.buffers?.[effect.effect](effect.buffer);
-      waiter.settle(success(null));
-      return;
-    case "exchange": {
-      const { bytes } = effect;
-      const { buffers } = worker.ports.disk;
-      const own = buffers?.copy(bytes) ?? new Uint8Array(bytes);
-      buffers?.recycle(bytes.buffer as ArrayBuffer);
-      waiter.settle(success(own));
-      return;
-    }
     case "giveWay":
       worker.giveWay(effect.restMs, () => waiter.settle(success(null)));
       return;

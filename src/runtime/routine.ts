@@ -8,6 +8,8 @@
 
 import type { Outcome } from "../../protocol/src/base/outcome.ts";
 import { FaultRaised, need, success } from "../../protocol/src/base/outcome.ts";
+import type { Lease } from "../base/lease.ts";
+import { release } from "../base/lease.ts";
 import type { ActorRef, ArgsOf, Calls, Protocol, ReplyOf } from "./actor.ts";
 import type { DiskArgs, DiskOperation, DiskRequest, DiskResult, Job } from "./ports.ts";
 
@@ -43,9 +45,6 @@ export type Effect =
   /** Results in `true` if the signal fired, or `false` on timeout. */
   | { readonly effect: "signal"; readonly signal: Signal; readonly timeoutMs: number }
   | { readonly effect: "sleep"; readonly delayMs: number }
-  /** Reference counting for pooled buffers (`ReadBuffers`). */
-  | { readonly effect: "recycle" | "retain" | "adopt"; readonly buffer: ArrayBuffer }
-  | { readonly effect: "exchange"; readonly bytes: Uint8Array }
   /** Resumes after pending I/O events have run, and `restMs` later if there were any. */
   | { readonly effect: "giveWay"; readonly restMs: number }
   /** Runs the effects concurrently, and results in their outcomes in the given order. */
@@ -135,26 +134,11 @@ export function* sleep(delayMs: number): Routine<void> {
   yield { effect: "sleep", delayMs };
 }
 
-/**
- * Returns a read buffer to the pool. A fresh buffer per read would keep the garbage collector busy.
- */
-export function* recycle(bytes: Uint8Array): Routine<void> {
-  yield { effect: "recycle", buffer: bytes.buffer as ArrayBuffer };
-}
-
-/** Adds a reference to a read buffer, for another holder that will recycle it too. */
-export function* retain(bytes: Uint8Array): Routine<void> {
-  yield { effect: "retain", buffer: bytes.buffer as ArrayBuffer };
-}
-
-/** Adds a read buffer that was transferred from another worker to this worker's pool. */
-export function* adopt(bytes: Uint8Array): Routine<void> {
-  yield { effect: "adopt", buffer: bytes.buffer as ArrayBuffer };
-}
-
-/** Returns a private copy of the bytes, and recycles the original. */
-export function* exchange(bytes: Uint8Array): Routine<Uint8Array> {
-  return need((yield { effect: "exchange", bytes }) as Outcome<Uint8Array>);
+/** Runs a routine that borrows a lease's bytes, and then releases the lease. */
+export function* borrowing<T>(lease: Lease, use: (bytes: Uint8Array) => Routine<T>): Routine<T> {
+  const result = yield* use(lease);
+  release(lease);
+  return result;
 }
 
 /**

@@ -66,7 +66,8 @@ export class Worker {
     links.subscribe({
       envelope: (fromWorker, envelope) =>
         this.enter(() => {
-          for (const message of decodeEnvelope(envelope)) this.router.receive(fromWorker, message);
+          const messages = decodeEnvelope(envelope, ports.disk.buffers);
+          for (const message of messages) this.router.receive(fromWorker, message);
         }),
       down: (workerIndex) => this.enter(() => this.calls.workerDown(workerIndex)),
       up: () => {},
@@ -252,8 +253,6 @@ export class Worker {
         return this.connections.carryOut(cell, note.command);
       case "peer":
         return this.peers.carryOut(cell, note.command);
-      case "giveAway":
-        return void this.router.given.add(note.buffer);
       case "log":
         return this.ports.log.write(note.level, note.event, note.fields);
       case "span":

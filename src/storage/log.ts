@@ -7,6 +7,7 @@
 // unknown and the log must not be written again.
 
 import type { Timestamp } from "../../protocol/src/kafka/record-batch.ts";
+import type { Lease } from "../base/lease.ts";
 import type { Routine } from "../runtime/routine.ts";
 import type { BatchInfo } from "./batch-info.ts";
 import { LOG_SUFFIX } from "./file-names.ts";
@@ -148,17 +149,12 @@ export class Log {
   /**
    * Returns whole batches below `end`, starting with the one that contains `offset`, up to
    * `maxBytes` or the end of a segment. With `wholeFirstBatch`, the first batch may exceed
-   * `maxBytes`. The result is empty if there's nothing to read yet. The caller owns the buffer
-   * unless `isShared` returns true.
+   * `maxBytes`. The result is empty if there's nothing to read yet. Don't modify it:
+   * other readers may share the buffer.
    *
    * Fails with `refused` if the offset is out of range, or `corrupt` if the batch is damaged.
    */
-  read(
-    offset: number,
-    maxBytes: number,
-    end: number,
-    wholeFirstBatch: boolean,
-  ): Routine<Uint8Array> {
+  read(offset: number, maxBytes: number, end: number, wholeFirstBatch: boolean): Routine<Lease> {
     return readBatches(this.state, { offset, maxBytes, end, wholeFirstBatch });
   }
 
@@ -172,11 +168,6 @@ export class Log {
     const { transactions } = this.state.producers;
     transactions.settle(highWatermark);
     return Math.max(this.logStartOffset, Math.min(transactions.firstOffset, highWatermark));
-  }
-
-  /** Whether other readers may hold the same buffer. */
-  isShared(read: Uint8Array): boolean {
-    return this.state.sharedReads.isShared(read);
   }
 
   /** Returns the first record below `end` at or after `timestamp`, or null (KIP-79). */

@@ -1,12 +1,15 @@
 import assert from "node:assert/strict";
 import { describe, it } from "node:test";
+import type { Lease } from "../../src/base/lease.ts";
+import { firstLease } from "../../src/base/lease.ts";
 import type { ActorKind, Cast, Handlers, Outbox, SocketCasts } from "../../src/runtime/actor.ts";
 import { refTo } from "../../src/runtime/actor.ts";
 import { Worker } from "../../src/runtime/worker.ts";
 import type { Connection, ConnectionEvents, ListenerEvents } from "../../src/runtime/ports.ts";
-import { FakeClock, FakeLinks, fakePorts, freshBuffers } from "../support/fake-ports.ts";
+import { FakeClock, FakeLinks, fakePorts, RecordingPool } from "../support/fake-ports.ts";
 
-type WriterProtocol = SocketCasts & { write: Cast<{ chunks: readonly Uint8Array[] }> };
+type Write = { chunks: readonly Uint8Array[]; leases: readonly Lease[] };
+type WriterProtocol = SocketCasts & { write: Cast<Write> };
 
 class Writer implements Handlers<WriterProtocol> {
   private readonly out: Outbox<WriterProtocol>;
@@ -27,8 +30,8 @@ class Writer implements Handlers<WriterProtocol> {
   onConnectionBuffered(): void {}
   onConnectionDrained(): void {}
   onConnectionClosed(): void {}
-  onWrite({ chunks }: { chunks: readonly Uint8Array[] }): void {
-    this.out.socket({ do: "write", connectionId: this.connectionId, chunks });
+  onWrite({ chunks, leases }: Write): void {
+    this.out.socket({ do: "write", connectionId: this.connectionId, chunks, leases });
   }
 }
 
@@ -42,7 +45,6 @@ const writerKind: ActorKind<WriterProtocol, null> = {
 function newWriter() {
   let listener: ListenerEvents | undefined;
   let bufferedBytes = 0;
-  const recycled: ArrayBuffer[] = [];
   const address = { host: "127.0.0.1", port: 1 };
   const connection: Connection = {
     remote: address,
@@ -58,14 +60,6 @@ function newWriter() {
   };
   const ports = fakePorts(new FakeLinks(1).ends[0]!, new FakeClock(), {
     ports: {
-      disk: {
-        submit: () => undefined,
-        buffers: {
-          ...freshBuffers,
-          bytesMin: 64 * 1024,
-          recycle: (buffer) => void recycled.push(buffer),
-        },
-      },
       sockets: {
         listen: (_options, events) => {
           listener = events;
@@ -78,37 +72,43 @@ function newWriter() {
   const worker = new Worker(ports, [writerKind as never], { ended: () => {}, stopNode: () => {} });
   worker.spawn(writerKind, "0", null);
   const events = listener?.connection(connection) as ConnectionEvents;
-  const write = (...chunks: Uint8Array[]): void =>
+  const write = (chunk: Uint8Array, ...leases: Lease[]): void =>
     worker.enter(() =>
-      worker.router.tell(refTo<WriterProtocol>("writer", "0"), "write", { chunks }),
+      worker.router.tell(refTo<WriterProtocol>("writer", "0"), "write", {
+        chunks: [chunk],
+        leases,
+      }),
     );
   const drain = (): void => {
     bufferedBytes = 0;
     events.drained();
   };
-  return { write, drain, events, recycled };
+  return { write, drain, events };
 }
 
-describe("written buffers", () => {
-  it("are recycled only after everything has been sent", () => {
-    const { write, drain, recycled } = newWriter();
-    const first = new Uint8Array(100_000);
-    const second = new Uint8Array(100_000);
-    write(first.subarray(10));
-    write(second);
-    assert.deepEqual(recycled, []);
+describe("the leases of a write", () => {
+  it("are released only after everything has been sent", () => {
+    const { write, drain } = newWriter();
+    const pool = new RecordingPool();
+    const first = firstLease(new Uint8Array(100_000), pool);
+    const second = firstLease(new Uint8Array(100_000), pool);
+    write(first.subarray(10), first);
+    write(second, second);
+    assert.equal(pool.returned.length, 0);
     drain();
-    assert.deepEqual(recycled, [first.buffer, second.buffer]);
+    assert.deepEqual(pool.returned, [first.buffer, second.buffer]);
     drain();
-    assert.equal(recycled.length, 2, "each once");
+    assert.equal(pool.returned.length, 2, "each once");
   });
 
-  it("aren't recycled if they're small or the connection closes first", () => {
-    const { write, drain, events, recycled } = newWriter();
-    write(new Uint8Array(1_000));
+  it("aren't released if the write only borrows them or the connection closes first", () => {
+    const { write, drain, events } = newWriter();
+    const pool = new RecordingPool();
+    const lease = firstLease(new Uint8Array(100_000), pool);
+    write(lease);
     drain();
-    write(new Uint8Array(100_000));
+    write(lease, lease);
     events.closed({ ok: true, value: null });
-    assert.deepEqual(recycled, []);
+    assert.deepEqual(pool.returned, []);
   });
 });

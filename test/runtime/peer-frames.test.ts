@@ -1,10 +1,11 @@
 import assert from "node:assert/strict";
 import { describe, test } from "node:test";
 import { joined } from "../../protocol/src/base/bytes.ts";
+import { LeasePool } from "../../src/base/lease.ts";
 import { Prng } from "../../src/base/prng.ts";
 import type { Framed } from "../../src/runtime/peers/frames.ts";
 import { frameOf, FrameReader, goodbye, heartbeatFrame } from "../../src/runtime/peers/frames.ts";
-import { freshBuffers } from "../support/fake-ports.ts";
+import { RecordingPool } from "../support/fake-ports.ts";
 
 const SIZES = [1, 3, 200, 4096, 4097, 70_000];
 
@@ -54,18 +55,14 @@ describe("bulk lane frames", () => {
   });
 
   test("are rejected by length before a buffer is allocated", () => {
-    const taken: number[] = [];
-    const take = (length: number) => {
-      taken.push(length);
-      return new Uint8Array(length);
-    };
-    const reader = new FrameReader(1_000, { ...freshBuffers, take });
+    const pool = new RecordingPool();
+    const reader = new FrameReader(1_000, new LeasePool(pool));
     const [first, second] = frameOf([new Uint8Array(1_000)]).concat(
       frameOf([new Uint8Array(1_001)]),
     );
     assert.deepEqual([...reader.read(first!)].length, 1);
     assert.deepEqual([...reader.read(second!)], ["tooLarge"]);
     assert.deepEqual([...reader.read(Uint8Array.of(0xff, 0xff, 0xff, 0xfe))], ["tooLarge"]);
-    assert.deepEqual(taken, [1_000]);
+    assert.deepEqual(pool.taken, [1_000]);
   });
 });

@@ -3,6 +3,7 @@ import { describe, it } from "node:test";
 import { assert as mustHold } from "../../protocol/src/base/assert.ts";
 import type { Outcome } from "../../protocol/src/base/outcome.ts";
 import { success } from "../../protocol/src/base/outcome.ts";
+import { firstLease } from "../../src/base/lease.ts";
 import type { ActorKind, Call, Cast, Handlers, Outbox, ReplyTo } from "../../src/runtime/actor.ts";
 import { refTo } from "../../src/runtime/actor.ts";
 import { Worker } from "../../src/runtime/worker.ts";
@@ -20,7 +21,7 @@ import type { Routine } from "../../src/runtime/routine.ts";
 import { FakeClock, FakeLinks, fakePorts } from "../support/fake-ports.ts";
 import type { LoggedEvent } from "../support/fake-ports.ts";
 
-type EchoArgs = { text: string; bytes?: Uint8Array<ArrayBuffer>; gives?: boolean };
+type EchoArgs = { text: string; bytes?: Uint8Array<ArrayBuffer> };
 
 type EchoProtocol = {
   echo: Call<EchoArgs, EchoArgs>;
@@ -47,7 +48,6 @@ class Echo implements Handlers<EchoProtocol> {
   }
   onEcho(args: EchoArgs, replyTo: ReplyTo<EchoArgs>): void {
     heard.push(`${this.out.self.key}:${args.text}`);
-    if (args.bytes !== undefined && args.gives === true) this.out.giveAway(args.bytes.buffer);
     this.out.reply(replyTo, args);
   }
   onHold(_: Record<string, never>, replyTo: ReplyTo<string>): void {
@@ -158,11 +158,11 @@ describe("worker", () => {
     assert.equal(links.posts, 2);
   });
 
-  it("doesn't later transfer a given-away buffer that stayed on the worker", () => {
+  it("doesn't transfer a leased buffer for a message that only borrows it", () => {
     const { first, links } = newWorkers(2);
-    const bytes = new Uint8Array(100);
-    askOutside(first, "0", "echo", { text: "stays", bytes, gives: true });
-    askOutside(first, "1", "echo", { text: "has another use", bytes });
+    const bytes = firstLease(new Uint8Array(100));
+    askOutside(first, "0", "echo", { text: "stays", bytes });
+    askOutside(first, "1", "echo", { text: "has another use", bytes: bytes.subarray() });
     links.deliver();
     assert.equal(bytes.length, 100, "a copy has left");
   });

@@ -4,8 +4,8 @@ import assert from "node:assert/strict";
 import type { TestContext } from "node:test";
 import { describe, it } from "node:test";
 import { success } from "../../protocol/src/base/outcome.ts";
+import { release, unpooled } from "../../src/base/lease.ts";
 import type { Disk } from "../../src/runtime/ports.ts";
-import { recycle } from "../../src/runtime/routine.ts";
 import { Log } from "../../src/storage/log.ts";
 import { realDisk } from "../../src/storage/real-disk/disk.ts";
 import { Segment } from "../../src/storage/log/segment.ts";
@@ -44,14 +44,14 @@ describe("readers at the same position", () => {
     assert.equal(follow(new LogHarness(), 1, 30), 1);
   });
 
-  it("get buffers marked as shared, unlike a single reader", () => {
+  it("get the same buffer, unlike a single reader", () => {
     const fixture = new LogHarness();
     follow(fixture, READERS, 10);
     const offset = fixture.log.logEndOffset - 1;
-    assert.equal(fixture.log.isShared(fixture.read(offset)), true);
+    assert.equal(fixture.read(offset).buffer, fixture.read(offset).buffer);
     const alone = new LogHarness();
     follow(alone, 1, 10);
-    assert.equal(alone.log.isShared(alone.read(0)), false);
+    assert.notEqual(alone.read(0).buffer, alone.read(0).buffer);
   });
 
   it("see new data after a truncation", () => {
@@ -77,7 +77,7 @@ describe("readers at the same position", () => {
 });
 
 describe("shared read buffers", () => {
-  /** Runs rounds in which all readers read one batch, and recycle it unless `holds` is true. */
+  /** Runs rounds in which all readers read one batch, and release it unless `holds` is true. */
   function follow(
     t: TestContext,
     rounds: number,
@@ -104,13 +104,13 @@ describe("shared read buffers", () => {
         assert.ok(Buffer.from(read).equals(bytes), `round ${round}, reader ${reader}`);
         buffers.add(read.buffer);
         if (holds(round, reader)) held.push({ bytes: read, like: bytes });
-        else driver.run(recycle(read));
+        else release(read);
       }
     }
     return { held, buffers: buffers.size };
   }
 
-  it("are reused once all readers have recycled them", (t) => {
+  it("are reused once all readers have released them", (t) => {
     const { buffers } = follow(t, 60, () => false);
     assert.ok(buffers <= 2 * READERS, `${buffers} buffers in 60 rounds`);
   });
@@ -129,12 +129,12 @@ describe("the shared read cache", () => {
     const { bytes } = batchOf(0);
     const read = new Uint8Array(120);
     read.set(bytes);
-    for (const segment of segments) kept.keep(segment, 0, read.slice());
+    for (const segment of segments) kept.keep(segment, 0, unpooled(read.slice()));
     assert.equal(kept.bytesUsed, 240);
     assert.equal(kept.find(segments[0]!, 0, 120), undefined);
     assert.deepEqual(kept.find(segments[2]!, 0, 120)?.subarray(0, bytes.length), bytes);
     // Larger than the whole cache.
-    kept.keep(segments[1]!, 0, new Uint8Array(301));
+    kept.keep(segments[1]!, 0, unpooled(new Uint8Array(301)));
     assert.equal(kept.bytesUsed, 0);
   });
 
@@ -142,7 +142,7 @@ describe("the shared read cache", () => {
     const kept = new SharedReads();
     const segment = new Segment("/t-0", 0, 0, 0);
     const { bytes } = batchOf(0);
-    kept.keep(segment, 1_000, new Uint8Array([...bytes, ...bytes.subarray(0, 30)]));
+    kept.keep(segment, 1_000, unpooled(new Uint8Array([...bytes, ...bytes.subarray(0, 30)])));
     assert.deepEqual(kept.find(segment, 1_000, bytes.length), bytes);
     assert.equal(kept.find(segment, 1_000, bytes.length + 30)?.length, bytes.length + 30);
     assert.equal(kept.find(segment, 1_000, bytes.length - 1), undefined);
@@ -154,7 +154,7 @@ describe("the shared read cache", () => {
     const kept = new SharedReads();
     const segment = new Segment("/t-0", 0, 0, 0);
     const { bytes } = batchOf(0);
-    kept.keep(segment, 0, bytes.slice());
+    kept.keep(segment, 0, unpooled(bytes.slice()));
     assert.equal(kept.find(segment, 0, bytes.length + 1), undefined);
   });
 

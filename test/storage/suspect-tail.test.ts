@@ -105,7 +105,7 @@ describe("suspect tail", () => {
     );
   });
 
-  it("recycles the buffers used for the rewrite", () => {
+  it("releases the buffers used for the rewrite", () => {
     const bench = benchOf(1);
     const first = bench.start();
     const log = first.run(Log.create(optionsOf()));
@@ -120,6 +120,9 @@ describe("suspect tail", () => {
     );
     // One read for recovery, and one for the rewrite.
     assert.equal(sum(reads), 2 * bytes.length);
-    assert.deepEqual(second.recycled, reads);
+    assert.deepEqual(
+      second.released.map(({ byteLength }) => byteLength),
+      reads,
+    );
   });
 });

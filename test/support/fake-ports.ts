@@ -8,10 +8,10 @@ import type {
   WorkerPorts,
   LinkEvents,
   Links,
-  ReadBuffers,
   TimerHandle,
 } from "../../src/runtime/ports.ts";
 import type { Outcome } from "../../protocol/src/base/outcome.ts";
+import { BufferPool } from "../../protocol/src/base/buffer-pool.ts";
 
 export class FakeClock implements Clock {
   nowMs = 1_000;
@@ -106,15 +106,24 @@ export class FakeLinks {
   }
 }
 
-/** Never reuses a buffer. A test overrides the methods that it wants to observe. */
-export const freshBuffers: ReadBuffers = {
-  bytesMin: 0,
-  recycle: () => {},
-  retain: () => {},
-  adopt: () => {},
-  take: (length) => new Uint8Array(length),
-  copy: (bytes) => new Uint8Array(bytes),
-};
+/** A pool that records the buffers that it hands out and gets back, and never reuses one. */
+export class RecordingPool extends BufferPool {
+  readonly taken: number[] = [];
+  readonly returned: ArrayBuffer[] = [];
+
+  constructor() {
+    super(0);
+  }
+
+  override take(length: number): Uint8Array<ArrayBuffer> {
+    this.taken.push(length);
+    return new Uint8Array(length);
+  }
+
+  override giveBack(buffer: ArrayBuffer): void {
+    this.returned.push(buffer);
+  }
+}
 
 function absent(name: string): never {
   throw new Error(`this test didn't supply ${name}`);

@@ -3,13 +3,15 @@
 import { Prng } from "../../src/base/prng.ts";
 import type { BatchOptions } from "../../protocol/src/kafka/record-batch.ts";
 import { buildBatch } from "../../protocol/src/kafka/record-batch.ts";
+import type { Outcome } from "../../protocol/src/base/outcome.ts";
+import { firstLease } from "../../src/base/lease.ts";
 import type { Disk, DiskRequest } from "../../src/runtime/ports.ts";
 import { disk } from "../../src/runtime/routine.ts";
 import { calmDisk, SimDisk } from "../../simulator/src/twins/disk.ts";
 import type { LogOptions, LogSettings } from "../../src/storage/log.ts";
 import { batchInfoAt } from "../../src/storage/log.ts";
 import type { Batch } from "../../src/storage/log.ts";
-import { freshBuffers } from "./fake-ports.ts";
+import { RecordingPool } from "./fake-ports.ts";
 import type { Driver } from "./run-routine.ts";
 import { driverOver } from "./run-routine.ts";
 
@@ -64,8 +66,8 @@ export type Bench = {
   start(): Driver & {
     readonly disk: Disk;
     readonly requests: DiskRequest[];
-    /** Sizes of the recycled buffers. */
-    readonly recycled: number[];
+    /** Read buffers that were released. */
+    readonly released: ArrayBuffer[];
   };
 };
 
@@ -77,15 +79,15 @@ export function benchOf(seed: number): Bench {
       const waiting: (() => void)[] = [];
       const port = sim.port((_, run) => waiting.push(run));
       const requests: DiskRequest[] = [];
-      const recycled: number[] = [];
+      const pool = new RecordingPool();
+      const leased = <T extends Outcome<unknown> | undefined>(outcome: T): T => {
+        if (outcome?.ok && outcome.value instanceof Uint8Array) firstLease(outcome.value, pool);
+        return outcome;
+      };
       const noted: Disk = {
         submit(request, done) {
           requests.push(request);
-          return port.submit(request, done);
-        },
-        buffers: {
-          ...freshBuffers,
-          recycle: ({ byteLength }) => void recycled.push(byteLength),
+          return leased(port.submit(request, (late) => done(leased(late))));
         },
       };
       const pump = (): boolean => {
@@ -93,7 +95,7 @@ export function benchOf(seed: number): Bench {
         run?.();
         return run !== undefined;
       };
-      return { ...driverOver(noted, pump), disk: noted, requests, recycled };
+      return { ...driverOver(noted, pump), disk: noted, requests, released: pool.returned };
     },
   };
   const { run } = bench.start();

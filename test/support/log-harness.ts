@@ -1,6 +1,7 @@
 // Shared fixture for log tests: one log, driven step by step, on a disk that records its operations.
 
 import type { FaultCode } from "../../protocol/src/base/outcome.ts";
+import type { Lease } from "../../src/base/lease.ts";
 import type { Disk } from "../../src/runtime/ports.ts";
 import type { Routine } from "../../src/runtime/routine.ts";
 import { Log } from "../../src/storage/log.ts";
@@ -34,7 +35,7 @@ export class LogHarness {
     this.driver.run(this.log.append(batch.bytes, batch.info, this.nowMs));
   }
 
-  read(offset: number, maxBytes = 1e6): Uint8Array {
+  read(offset: number, maxBytes = 1e6): Lease {
     return this.driver.run(this.log.read(offset, maxBytes, this.log.logEndOffset, true));
   }
 

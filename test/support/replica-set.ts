@@ -19,6 +19,7 @@ import type { ArgsOf, Calls, ReplyOf } from "../../src/runtime/actor.ts";
 import type { IsrProposal, LogPosition } from "../../src/actors/replication/messages.ts";
 import { replicatorRef } from "../../src/actors/replication/messages.ts";
 import { recordBatchJobs } from "../../protocol/src/kafka/record-batch/jobs.ts";
+import { unpooled } from "../../src/base/lease.ts";
 import { jobRunner } from "../../src/runtime/jobs.ts";
 import {
   batchOf,
@@ -361,7 +362,7 @@ export class ReplicaSet {
     values: readonly string[] | Uint8Array,
     { acks = -1, at = this.leaderId } = {},
   ): Asked<ProduceReply> {
-    const batch = values instanceof Uint8Array ? values : batchOf(values);
+    const batch = values instanceof Uint8Array ? unpooled(values) : batchOf(values);
     return this.node(at).ask(partition, "produce", { batch, acks, produceVersion: 13 });
   }
 

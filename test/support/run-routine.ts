@@ -27,10 +27,6 @@ export function driverOver(disk: Disk, pump: () => boolean = () => false): Drive
       return { outcome: success(answers.map((each) => each!.outcome)) };
     }
     if (effect.effect === "job") return { outcome: runJob(effect.job) };
-    if (effect.effect === "recycle" || effect.effect === "retain") {
-      disk.buffers?.[effect.effect](effect.buffer);
-      return { outcome: success(null) };
-    }
     if (effect.effect === "sleep" || effect.effect === "giveWay") return { outcome: success(null) };
     assert.equal(effect.effect, "disk", "a storage routine may only use the disk");
     if (effect.effect !== "disk") return undefined;

@@ -36,7 +36,7 @@ export function uninitialized(length: number): Uint8Array<ArrayBuffer> {
  * Frees a consumed chunk immediately if it spans its whole buffer. With a fast sender, waiting for
  * the garbage collector wastes tens of megabytes and fragments the allocator's arena.
  */
-export function release(chunk: Uint8Array): void {
+export function freeChunk(chunk: Uint8Array): void {
   const { buffer } = chunk;
   if (buffer instanceof ArrayBuffer && buffer.byteLength === chunk.length) buffer.transfer(0);
 }

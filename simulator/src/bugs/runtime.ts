@@ -1,7 +1,8 @@
 // Planted bugs in the infrastructure under the actors: scheduling, shared buffers and retries.
 
 import { Lifecycle } from "../../../src/actors/partition/lifecycle.ts";
-import { LentBuffers } from "../../../src/base/lent-buffers.ts";
+import type { Lease } from "../../../src/base/lease.ts";
+import { LeaseCount } from "../../../src/base/lease.ts";
 import type { Cell, Note } from "../../../src/runtime/cell.ts";
 import { DiskRetrier } from "../../../src/runtime/retrying-disk.ts";
 import { Worker } from "../../../src/runtime/worker.ts";
@@ -9,6 +10,7 @@ import { SharedReads } from "../../../src/storage/log/read-cache.ts";
 import type { PlantedBug } from "./planted-bug.ts";
 import { replaceMethod } from "../core/replace-method.ts";
 
+type FindRead = (this: SharedReads, ...range: Parameters<SharedReads["find"]>) => Lease | undefined;
 type CarryOutNote = (this: Worker, cell: Cell, note: Note) => void;
 
 export const runtimeBugs: readonly PlantedBug[] = [
@@ -30,13 +32,22 @@ export const runtimeBugs: readonly PlantedBug[] = [
     name: "read-again-too-soon",
     what: "a shared buffer is reused as soon as its first reader is done",
     provoke: { faults: {}, crowd: 10 },
-    plant: () => replaceMethod(LentBuffers.prototype, "retain", () => () => {}),
+    // Only the leases that readers get from the cache go uncounted.
+    plant: () =>
+      replaceMethod(SharedReads.prototype, "find", (kept: FindRead): FindRead => {
+        return function (...range) {
+          const restore = replaceMethod(LeaseCount.prototype, "add", () => () => {});
+          const found = kept.apply(this, range);
+          restore();
+          return found;
+        };
+      }),
   },
   {
     name: "moved-from-under-others",
     what: "a buffer that several readers share is transferred to another worker",
     provoke: { faults: {}, crowd: 10, workers: 2 },
-    plant: () => replaceMethod(SharedReads.prototype, "isShared", () => () => false),
+    plant: () => replaceMethod(LeaseCount.prototype, "isShared", () => () => false),
   },
   // Bugs that treat a transient failure as permanent.
   {

@@ -2,7 +2,7 @@
 // but their completions are dropped.
 
 import { BufferPool } from "../../../protocol/src/base/buffer-pool.ts";
-import { LentBuffers } from "../../../src/base/lent-buffers.ts";
+import { LeasePool } from "../../../src/base/lease.ts";
 import type { Outcome } from "../../../protocol/src/base/outcome.ts";
 import { success } from "../../../protocol/src/base/outcome.ts";
 import type { Disk, DiskRequest } from "../../../src/runtime/ports.ts";
@@ -16,7 +16,7 @@ export class LifeDisk implements Disk {
   private underWay = 0;
   private waiting: (() => void)[] = [];
   /** Released buffers are poisoned, so that use after release shows up immediately. */
-  readonly buffers = new LentBuffers(
+  readonly buffers = new LeasePool(
     new BufferPool(READ_BYTES_KEPT_MAX, { poisonedBytes: Infinity }),
   );
 

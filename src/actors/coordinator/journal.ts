@@ -9,6 +9,7 @@ import type { Outcome } from "../../../protocol/src/base/outcome.ts";
 import { ErrorCode } from "../../../protocol/src/kafka/error-codes.ts";
 import { BatchBuilder } from "../../../protocol/src/kafka/record-batch.ts";
 import { DraftError } from "../../../protocol/src/kafka/wire.ts";
+import { unpooled } from "../../base/lease.ts";
 import type { ActorRef, Cast, Environment, Outbox } from "../../runtime/actor.ts";
 import type { PartitionProtocol, ProduceReply } from "../partition/messages.ts";
 import type { CoordinatorRecord } from "./records.ts";
@@ -204,7 +205,7 @@ export class Journal {
     this.#waiting = this.#waiting.slice(count);
     this.#sentAtMs = this.#environment.monotonicMs();
     this.#sentBytes = builder.sizeBytes;
-    const args = { batch: builder.build(), acks: -1, produceVersion: PRODUCE_VERSION };
+    const args = { batch: unpooled(builder.build()), acks: -1, produceVersion: PRODUCE_VERSION };
     const options = { timeoutMs: Infinity, context: null, into: "appended" as const };
     this.#out.ask(this.#partition, "produce", args, options);
   }

@@ -75,7 +75,7 @@ class FrontDoor implements Handlers<Self>, ConnectionOwner {
   /**
    * A new buffer is only allocated once pooled and admitted bytes together fit in `pool.bytesMax`.
    */
-  readonly lender: BufferPool;
+  readonly frameBuffers: BufferPool;
   readonly bounds;
   readonly memory: ResponseMemory;
   readonly nowMs: () => number;
@@ -113,7 +113,7 @@ class FrontDoor implements Handlers<Self>, ConnectionOwner {
     this.authenticator = new Authenticator(config.listeners, this.services);
     this.limits = new ConnectionLimits(config, settings.doorCount, settings.connectionsMax);
     this.pool = new AdmissionPools(this.services.memoryBounds.requestBytesMax);
-    this.lender = new BufferPool(this.pool.bytesMax, { lentBytes: () => this.pool.bytes });
+    this.frameBuffers = new BufferPool(this.pool.bytesMax, { lentBytes: () => this.pool.bytes });
     this.bounds = {
       frameBytesMax: config.socketRequestMaxBytes,
       requestsInFlightMax: REQUESTS_IN_FLIGHT_MAX,
@@ -238,12 +238,12 @@ class FrontDoor implements Handlers<Self>, ConnectionOwner {
       if (reason !== undefined) this.refuse(connection, reason);
       connection.destroy();
     }
-    this.lender.freeUnused(KEPT_FRAME_BYTES);
+    this.frameBuffers.freeUnused(KEPT_FRAME_BYTES);
     this.sweepLater();
   }
 
   private sweepLater(): void {
-    const isAtRest = this.connections.size === 0 && this.lender.keptBytes <= KEPT_FRAME_BYTES;
+    const isAtRest = this.connections.size === 0 && this.frameBuffers.keptBytes <= KEPT_FRAME_BYTES;
     if (this.isSweeping || isAtRest) return;
     this.isSweeping = true;
     const { sweepIntervalMs } = new IdleRules(this.services.config.connectionsMaxIdleMs);

@@ -2,6 +2,7 @@
 // authorization results collected while the request is served.
 
 import type { ErrorCode } from "../../../protocol/src/kafka/error-codes.ts";
+import type { Lease } from "../../base/lease.ts";
 import type { BrokerSettings } from "../../config/broker-config.ts";
 import type { MetadataImage } from "../../metadata/image.ts";
 import type { Environment } from "../../runtime/actor.ts";
@@ -37,6 +38,9 @@ export class RequestContext implements Requester {
    * if authorization is off.
    */
   refusalOfTopic: ((name: string) => ErrorCode | undefined) | undefined = undefined;
+
+  /** The leases that the response borrows from. They're released once it has been sent. */
+  leases: readonly Lease[] | undefined = undefined;
 
   /** Undefined if the request isn't traced. */
   traced: Traced | undefined = undefined;

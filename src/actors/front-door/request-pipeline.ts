@@ -68,7 +68,7 @@ export class RequestPipeline {
     }
     const { nowMs, throttleTimeMs } = context;
     if (throttleTimeMs > 0) connection.mute(nowMs, throttleTimeMs);
-    connection.answer(pending, answer, nowMs);
+    connection.answer(pending, answer, nowMs, context.leases);
     if (context.traced !== undefined) {
       tracer?.end(context.traced, context, handler, pending, request);
     }

@@ -35,7 +35,7 @@ export type SupportedApi = {
 /** The part of the outbox that handlers and their helpers use. */
 export type FrontDoorOutbox = Pick<
   Outbox<FrontDoorProtocol>,
-  "self" | "workerIndex" | "workerCount" | "tell" | "reply" | "run" | "giveAway" | "log" | "span"
+  "self" | "workerIndex" | "workerCount" | "tell" | "reply" | "run" | "log" | "span"
 >;
 
 export class FrontDoorServices {

@@ -5,6 +5,7 @@
 import type { Outcome } from "../../../protocol/src/base/outcome.ts";
 import { ErrorCode } from "../../../protocol/src/kafka/error-codes.ts";
 import { buildBatch } from "../../../protocol/src/kafka/record-batch.ts";
+import { unpooled } from "../../base/lease.ts";
 import type { ActorRef, Cast, Environment, ReplyTo } from "../../runtime/actor.ts";
 import { errorOfAppend, PRODUCE_VERSION, hideSizeError } from "../coordinator/journal.ts";
 import type { PartitionProtocol, ProduceReply } from "../partition/messages.ts";
@@ -89,7 +90,7 @@ export class GroupTransactions {
     this.#out.ask(
       this.#partition,
       "produce",
-      { batch, acks: -1, produceVersion: PRODUCE_VERSION, transaction },
+      { batch: unpooled(batch), acks: -1, produceVersion: PRODUCE_VERSION, transaction },
       {
         timeoutMs: Infinity,
         context: { groupId, producerId, replyTo },

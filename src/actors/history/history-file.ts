@@ -13,7 +13,7 @@ import {
 } from "../../../protocol/src/kafka/record-batch.ts";
 import type { HistoryEvent } from "../../../protocol/src/kafka/history-event.ts";
 import type { Routine } from "../../runtime/routine.ts";
-import { disk, recycle, tryDisk } from "../../runtime/routine.ts";
+import { borrowing, disk, tryDisk } from "../../runtime/routine.ts";
 import { writeAll } from "../../storage/disk-steps.ts";
 import { LOG_SUFFIX, offsetFileName, offsetOfFileName } from "../../storage/file-names.ts";
 
@@ -83,7 +83,12 @@ export class HistoryFile {
   *#recover(segment: Segment): Routine<void> {
     const { path } = segment;
     const length = Math.min(segment.bytes, 2 * this.#bounds.segmentBytesMax);
-    const bytes = yield* disk("read", { path, position: 0, length });
+    const read = yield* disk("read", { path, position: 0, length });
+    yield* borrowing(read, (bytes) => this.#recoverFrom(bytes, segment));
+  }
+
+  *#recoverFrom(bytes: Uint8Array, segment: Segment): Routine<void> {
+    const { path } = segment;
     const starts: number[] = [];
     let end = 0;
     for (let size = batchSizeAt(bytes, 0); size > 0; size = batchSizeAt(bytes, end)) {
@@ -103,7 +108,6 @@ export class HistoryFile {
       }
       if (this.#followed >= 0) break;
     }
-    yield* recycle(bytes);
   }
 
   /** `texts` holds the events as JSON. Events should be roughly in time order. */

@@ -12,7 +12,7 @@ import {
   recordsOf,
 } from "../../../protocol/src/kafka/record-batch.ts";
 import type { Routine } from "../../runtime/routine.ts";
-import { giveWay, recycle, tryDisk } from "../../runtime/routine.ts";
+import { borrowing, giveWay, tryDisk } from "../../runtime/routine.ts";
 import type { Segment } from "./history-file.ts";
 import { eventIn, INFLATED_MAX } from "./history-file.ts";
 
@@ -35,8 +35,7 @@ export function* findEvents(
     const read = yield* tryDisk("read", { path, position: 0, length });
     // The oldest segment may have been deleted in the meantime.
     if (!read.ok) continue;
-    yield* eventsIn(read.value, query, found);
-    yield* recycle(read.value);
+    yield* borrowing(read.value, (bytes) => eventsIn(bytes, query, found));
   }
   found.sort((a, b) => a.atMs - b.atMs || (a.offset ?? 0) - (b.offset ?? 0));
   return { events: found.slice(-limit), isCut: found.length > limit, sinceMs };
@@ -51,11 +50,12 @@ function* firstEventMs(
   const ofWaiting = waiting[0]?.atMs ?? null;
   if (first === undefined) return ofWaiting;
   const read = yield* tryDisk("read", { path: first.path, position: 0, length: first.bytes });
-  if (!read.ok || batchSizeAt(read.value, 0) <= 0) return ofWaiting;
-  const { value: record } = recordsOf(read.value, 0, INFLATED_MAX).next();
-  const timeMs = record !== undefined && "timestamp" in record ? record.timestamp : ofWaiting;
-  yield* recycle(read.value);
-  return timeMs;
+  if (!read.ok) return ofWaiting;
+  return yield* borrowing(read.value, function* (bytes) {
+    if (batchSizeAt(bytes, 0) <= 0) return ofWaiting;
+    const { value: record } = recordsOf(bytes, 0, INFLATED_MAX).next();
+    return record !== undefined && "timestamp" in record ? record.timestamp : ofWaiting;
+  });
 }
 
 function* eventsIn(segment: Uint8Array, query: HistoryQuery, found: HistoryEvent[]): Routine<void> {

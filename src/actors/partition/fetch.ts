@@ -8,9 +8,10 @@
 
 import type { Fault } from "../../../protocol/src/base/outcome.ts";
 import { ErrorCode } from "../../../protocol/src/kafka/error-codes.ts";
-import type { ReplyTo } from "../../runtime/actor.ts";
+import type { Lease } from "../../base/lease.ts";
+import { noBytes } from "../../base/lease.ts";
 import type { Routine } from "../../runtime/routine.ts";
-import { attempt, exchange } from "../../runtime/routine.ts";
+import { attempt } from "../../runtime/routine.ts";
 import type { EpochEnd } from "../../storage/log/leader-epochs.ts";
 import type { OffsetAtTime } from "../../storage/log/types.ts";
 import type { Log } from "../../storage/log.ts";
@@ -21,7 +22,6 @@ import { errorReplies } from "./messages.ts";
 import type { ArgsOf, Replica, ReplyOf } from "./replica.ts";
 import { offsetsOf } from "./watches.ts";
 
-const noRecords = new Uint8Array(0);
 /** Without a limit, a damaged segment would log a line for every poll of every consumer. */
 const READ_ERRORS_LOGGED_MAX = 10;
 
@@ -108,21 +108,19 @@ export class Reader {
         return out.reply(replyTo, errorReplies.fetch(this.readError(fetchOffset, found)));
       aborted = found.value;
     }
-    const reply = this.fetchReply(highWatermark, lastStableOffset, read.value, aborted);
-    if (this.staysOnWorker(replyTo, read.value)) return out.reply(replyTo, reply);
-    out.reply(replyTo, { ...reply, ...(yield* this.moveToWorker(read.value)) });
+    out.reply(replyTo, this.fetchReply(highWatermark, lastStableOffset, read.value, aborted));
   }
 
   private emptyFetchReply({ readCommitted }: FetchArgs): FetchReply {
     const { highWatermark, lastStableOffset } = this.replica;
     const aborted = readCommitted ? [] : null;
-    return this.fetchReply(highWatermark.offset, lastStableOffset, noRecords, aborted);
+    return this.fetchReply(highWatermark.offset, lastStableOffset, noBytes, aborted);
   }
 
   private fetchReply(
     highWatermark: number,
     lastStableOffset: number,
-    records: Uint8Array,
+    records: Lease,
     abortedTransactions: FetchReply["abortedTransactions"],
   ): FetchReply {
     return {
@@ -156,11 +154,11 @@ export class Reader {
     const divergence = findDivergence(log, lastEpoch, offset);
     if (divergence === "unknown" || isOutOfRange(log, offset, divergence)) {
       const errorCode = ErrorCode.OFFSET_OUT_OF_RANGE;
-      return out.reply(replyTo, { ...this.replicaReply(noRecords), errorCode });
+      return out.reply(replyTo, { ...this.replicaReply(noBytes), errorCode });
     }
     if (divergence !== undefined || offset === log.logEndOffset) {
       const divergingEpoch = divergence ?? null;
-      return out.reply(replyTo, { ...this.replicaReply(noRecords), divergingEpoch });
+      return out.reply(replyTo, { ...this.replicaReply(noBytes), divergingEpoch });
     }
     const mayUseMemory = replyTo.worker === out.workerIndex && leadership.areAllInSync;
     const records = mayUseMemory ? this.leader.batchInMemory(offset) : undefined;
@@ -181,32 +179,16 @@ export class Reader {
     }
     if (!read.ok) {
       const errorCode = this.readError(offset, read);
-      return out.reply(replyTo, { ...this.replicaReply(noRecords), errorCode });
+      return out.reply(replyTo, { ...this.replicaReply(noBytes), errorCode });
     }
-    const reply = this.replicaReply(read.value);
-    if (this.staysOnWorker(replyTo, read.value)) return out.reply(replyTo, reply);
-    out.reply(replyTo, { ...reply, ...(yield* this.moveToWorker(read.value)) });
+    out.reply(replyTo, this.replicaReply(read.value));
   }
 
-  private replicaReply(records: Uint8Array): ReplicaFetchReply {
+  private replicaReply(records: Lease): ReplicaFetchReply {
     return { errorCode: ErrorCode.NONE, records, divergingEpoch: null, ...offsetsOf(this.replica) };
   }
 
   // ------------------------------------------------------------ steps for both
-
-  private staysOnWorker({ worker }: ReplyTo<unknown>, records: Uint8Array): boolean {
-    return worker === this.replica.out.workerIndex || records.length === 0;
-  }
-
-  /**
-   * The buffer moves to the other worker with the reply, so it can't be shared with other readers.
-   */
-  private *moveToWorker(read: Uint8Array): Routine<{ records: Uint8Array; hasMoved: true }> {
-    const { log, out } = this.replica;
-    const records = log.isShared(read) ? yield* exchange(read) : read;
-    out.giveAway(records.buffer as ArrayBuffer);
-    return { records, hasMoved: true };
-  }
 
   private readError(fetchOffset: number, { fault, detail }: Fault): ErrorCode {
     const { log, out, directory } = this.replica;

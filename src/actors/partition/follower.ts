@@ -10,7 +10,7 @@ import { ErrorCode } from "../../../protocol/src/kafka/error-codes.ts";
 import { batchSizeAt, isCrcRight } from "../../../protocol/src/kafka/record-batch.ts";
 import type { ReplyTo } from "../../runtime/actor.ts";
 import type { Routine } from "../../runtime/routine.ts";
-import { attempt } from "../../runtime/routine.ts";
+import { attempt, borrowing } from "../../runtime/routine.ts";
 import type { EpochEnd } from "../../storage/log/leader-epochs.ts";
 import type { Batch, Log } from "../../storage/log.ts";
 import { batchInfoAt } from "../../storage/log.ts";
@@ -76,7 +76,9 @@ export class Follower {
   // ------------------------------------------------------------ requests from the replicator
 
   replicate(args: ArgsOf<"replicate">, replyTo: ReplyOf<"replicate">): void {
-    this.replica.queue.enter(() => this.serve(args.leaderEpoch, replyTo, () => this.append(args)));
+    const serve = (): Routine<void> =>
+      this.serve(args.leaderEpoch, replyTo, () => this.append(args));
+    this.replica.queue.enter(() => borrowing(args.batches, serve));
   }
 
   truncate(args: ArgsOf<"truncate">, replyTo: ReplyOf<"truncate">): void {

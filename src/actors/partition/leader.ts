@@ -12,6 +12,8 @@
 
 import { ErrorCode } from "../../../protocol/src/kafka/error-codes.ts";
 import { baseOffsetOf } from "../../../protocol/src/kafka/record-batch.ts";
+import type { Lease } from "../../base/lease.ts";
+import { release, share } from "../../base/lease.ts";
 import { isInternalTopic } from "../../metadata/topic-names.ts";
 import type { Environment } from "../../runtime/actor.ts";
 import { brokerRef } from "../broker/messages.ts";
@@ -53,7 +55,7 @@ type PendingAck = {
   readonly replyTo: ReplyOf<"produce">;
   readonly reply: ProduceReply;
   /** The batch, if followers can be served from the request's buffer. */
-  readonly records?: Uint8Array | undefined;
+  readonly records?: Lease | undefined;
 };
 
 type PendingDeletion = { readonly offset: number; readonly replyTo: ReplyOf<"deleteRecords"> };
@@ -145,13 +147,13 @@ export class Leader {
     this.acks.stored(storedEnd);
     const end = leadership.highWatermark(storedEnd);
     this.timer.advanced(storedEnd, end);
-    if (!this.acks.committed(end, highWatermark, leadership.areAllInSync)) return;
+    if (!this.acks.committed(end, highWatermark)) return;
     log.producers.transactions.settle(highWatermark.offset);
     this.watches.schedule();
   }
 
   /** Returns the batch that starts at `offset`, if it's still in its request's buffer. */
-  batchInMemory(offset: number): Uint8Array | undefined {
+  batchInMemory(offset: number): Lease | undefined {
     return this.acks.batchAt(offset);
   }
 
@@ -313,10 +315,8 @@ type UncommittedBatch = {
   bytes: number;
   readonly replyTo: ReplyOf<"produce"> | undefined;
   readonly reply: ProduceReply | undefined;
-  readonly records: Uint8Array | undefined;
+  readonly records: Lease | undefined;
   readonly requestBytes: number;
-  /** True once `records` was handed to a replicator, which may still be sending it. */
-  isSent: boolean;
 };
 
 const noProducer = {
@@ -324,7 +324,6 @@ const noProducer = {
   reply: undefined,
   records: undefined,
   requestBytes: 0,
-  isSent: false,
 } as const;
 
 /**
@@ -346,17 +345,10 @@ class Acknowledgements {
 
   whenCommitted({ end, replyTo, reply, records }: PendingAck, bytes: number): void {
     // A batch keeps its whole request in memory.
-    const requestBytes = records === undefined ? 0 : this.memory.take(records.buffer.byteLength);
+    const requestBytes = records === undefined ? 0 : this.memory.reserve(records.buffer.byteLength);
+    if (records !== undefined && requestBytes === 0) release(records);
     const kept = requestBytes === 0 ? undefined : records;
-    this.uncommitted.push({
-      end,
-      bytes,
-      replyTo,
-      reply,
-      records: kept,
-      requestBytes,
-      isSent: false,
-    });
+    this.uncommitted.push({ end, bytes, replyTo, reply, records: kept, requestBytes });
   }
 
   whenStored(batch: PendingAck, bytes: number): void {
@@ -373,19 +365,14 @@ class Acknowledgements {
     } else this.uncommitted.push({ end, bytes, ...noProducer });
   }
 
-  /**
-   * Only for use while all followers are in sync: then they have the batch before its buffer is
-   * reused.
-   */
-  batchAt(offset: number): Uint8Array | undefined {
+  batchAt(offset: number): Lease | undefined {
     const last = this.uncommitted.length - 1;
     for (let at = last; at >= 0 && at > last - SEARCHED_BATCHES_MAX; at--) {
       const batch = this.uncommitted[at]!;
       const { records } = batch;
       if (records === undefined || baseOffsetOf(records) !== offset) continue;
       if (at < last && records.length < OWN_MESSAGE_BYTES_MIN) return undefined;
-      batch.isSent = true;
-      return records;
+      return share(records);
     }
     return undefined;
   }
@@ -402,7 +389,7 @@ class Acknowledgements {
    * Advances the high watermark to `end` and acknowledges the batches below it. Returns true if it
    * moved.
    */
-  committed(end: number, highWatermark: HighWatermark, areAllInSync: boolean): boolean {
+  committed(end: number, highWatermark: HighWatermark): boolean {
     let moved = false;
     for (let batch = this.uncommitted[0]; batch !== undefined; batch = this.uncommitted[0]) {
       if (batch.end > end) {
@@ -413,7 +400,7 @@ class Acknowledgements {
       }
       this.uncommitted.shift();
       moved = highWatermark.advance(batch.end, batch.bytes) || moved;
-      if (batch.reply !== undefined) this.reply(batch, batch.reply, areAllInSync);
+      if (batch.reply !== undefined) this.reply(batch, batch.reply);
     }
     return moved;
   }
@@ -423,7 +410,7 @@ class Acknowledgements {
     this.uncommitted = [];
     for (const batch of batches) {
       this.track(batch.end, batch.bytes);
-      this.reply(batch, errorReplies.produce(errorCode), false);
+      this.reply(batch, errorReplies.produce(errorCode));
     }
   }
 
@@ -438,11 +425,10 @@ class Acknowledgements {
     this.uncommitted = [];
   }
 
-  private reply(batch: UncommittedBatch, reply: ProduceReply, isOnAllFollowers: boolean): void {
-    const { replyTo, requestBytes, isSent } = batch;
-    this.memory.giveBack(requestBytes);
-    if (replyTo === undefined) return;
-    this.out.reply(replyTo, isSent && !isOnAllFollowers ? { ...reply, isBeingSent: true } : reply);
+  private reply({ replyTo, records, requestBytes }: UncommittedBatch, reply: ProduceReply): void {
+    if (records !== undefined) release(records);
+    this.memory.free(requestBytes);
+    if (replyTo !== undefined) this.out.reply(replyTo, reply);
   }
 }
 
@@ -463,13 +449,13 @@ class RequestMemory {
   }
 
   /** Returns `bytes`, or 0 if they don't fit. */
-  take(bytes: number): number {
+  reserve(bytes: number): number {
     if (bytes > this.bytesLeft) return 0;
     this.bytesLeft -= bytes;
     return bytes;
   }
 
-  giveBack(bytes: number): void {
+  free(bytes: number): void {
     this.bytesLeft += bytes;
   }
 }

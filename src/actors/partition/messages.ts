@@ -12,6 +12,8 @@ import type { TransactionMarker } from "../transaction-link/messages.ts";
 import { ErrorCode } from "../../../protocol/src/kafka/error-codes.ts";
 import type { TopicSettings } from "../../config/topic-config.ts";
 import type { Timestamp } from "../../../protocol/src/kafka/record-batch.ts";
+import type { Lease } from "../../base/lease.ts";
+import { noBytes } from "../../base/lease.ts";
 import type { CompactionLimits, CompactionReport } from "../../storage/log.ts";
 
 export const partitionKind = "partition";
@@ -121,11 +123,6 @@ export type ProduceReply = {
   readonly errorMessage: string | null;
   /** Only set for a traced batch. */
   readonly times?: ProduceTimes;
-  /**
-   * The request's buffer may still be in use, for example to send the batch to a slow follower.
-   * Don't reuse it.
-   */
-  readonly isBeingSent?: true;
 };
 
 export type FetchArgs = {
@@ -148,9 +145,7 @@ export type FetchReply = {
   readonly lastStableOffset: number;
   readonly logStartOffset: number;
   /** Whole batches. Empty if there's nothing to read. */
-  readonly records: Uint8Array;
-  /** Set if `records` was read on another worker and its buffer was transferred. */
-  readonly hasMoved?: true;
+  readonly records: Lease;
   readonly divergingEpoch: { readonly epoch: number; readonly endOffset: number } | null;
   /** null for `read_uncommitted`. */
   readonly abortedTransactions: readonly AbortedTransaction[] | null;
@@ -171,9 +166,7 @@ export type ReplicaFetchReply = {
    * Whole batches, including those above the high watermark. The first one may exceed `maxBytes`.
    * Empty at the log end.
    */
-  readonly records: Uint8Array;
-  /** See `FetchReply`. */
-  readonly hasMoved?: true;
+  readonly records: Lease;
   /** Set if the follower's log has diverged. The follower must truncate it and fetch again. */
   readonly divergingEpoch: FetchReply["divergingEpoch"];
   /** These three offsets are also set with OFFSET_OUT_OF_RANGE. */
@@ -235,12 +228,12 @@ export type PartitionGauge = {
 
 export type PartitionProtocol = {
   /**
-   * Validates one v2 batch, stamps it in place and appends it. The partition takes over the bytes.
+   * Validates one v2 batch, stamps it in place and appends it.
    * `acks` is 0, 1 or -1, as in Kafka. `transaction` is only set for transactional batches.
    */
   produce: Call<
     {
-      batch: Uint8Array;
+      batch: Lease;
       acks: number;
       produceVersion: number;
       isTraced?: true;
@@ -294,7 +287,7 @@ export type PartitionProtocol = {
     {
       leaderEpoch: number;
       from: number;
-      batches: Uint8Array;
+      batches: Lease;
       highWatermark: number;
       logStartOffset: number;
     },
@@ -374,7 +367,6 @@ export type PartitionProtocol = {
   compact: Call<CompactionLimits, Outcome<CompactionReport>>;
 };
 
-const noRecords = new Uint8Array(0);
 const noPosition = { endOffset: -1, lastEpoch: -1, logStartOffset: -1 };
 
 /**
@@ -396,7 +388,7 @@ export const errorReplies = {
     highWatermark: -1,
     lastStableOffset: -1,
     logStartOffset: -1,
-    records: noRecords,
+    records: noBytes,
     divergingEpoch: null,
     abortedTransactions: null,
   }),
@@ -408,7 +400,7 @@ export const errorReplies = {
   replicate: (errorCode) => ({ errorCode, ...noPosition }),
   replicaFetch: (errorCode) => ({
     errorCode,
-    records: noRecords,
+    records: noBytes,
     divergingEpoch: null,
     highWatermark: -1,
     logStartOffset: -1,

@@ -13,9 +13,11 @@ import {
   stampBaseOffset,
   stampLeaderEpoch,
 } from "../../../protocol/src/kafka/record-batch.ts";
+import type { Lease } from "../../base/lease.ts";
+import { release, share, unpooled } from "../../base/lease.ts";
 import { isInternalTopic } from "../../metadata/topic-names.ts";
 import type { Routine } from "../../runtime/routine.ts";
-import { adopt, attempt, recycle } from "../../runtime/routine.ts";
+import { attempt, borrowing } from "../../runtime/routine.ts";
 import type { BatchInfo } from "../../storage/log.ts";
 import { batchInfoAt } from "../../storage/log.ts";
 import { checkInJobPool, checkInline, isRejected, rulesFor } from "./check-batch.ts";
@@ -82,13 +84,14 @@ export class Appender {
     const { acks, transaction } = args;
     if (acks !== -1 && acks !== 0 && acks !== 1) {
       const message = `acks must be -1, 0 or 1, not ${acks}`;
-      return this.reject(replyTo, ErrorCode.INVALID_REQUIRED_ACKS, message);
+      return this.rejectBatch(args, replyTo, ErrorCode.INVALID_REQUIRED_ACKS, message);
     }
-    if (writeError !== ErrorCode.NONE) return this.reject(replyTo, writeError);
-    if (this.isHandingOver) return this.reject(replyTo, ErrorCode.NOT_LEADER_OR_FOLLOWER);
+    if (writeError !== ErrorCode.NONE) return this.rejectBatch(args, replyTo, writeError);
+    if (this.isHandingOver)
+      return this.rejectBatch(args, replyTo, ErrorCode.NOT_LEADER_OR_FOLLOWER);
     if (queue.waiting + this.transactions.pendingCount >= QUEUED_MAX) {
       const message = "too many requests are waiting for this partition";
-      return this.reject(replyTo, ErrorCode.REQUEST_TIMED_OUT, message);
+      return this.rejectBatch(args, replyTo, ErrorCode.REQUEST_TIMED_OUT, message);
     }
     const receivedMs = args.isTraced === true ? environment.monotonicMs() : undefined;
     if (transaction === undefined) {
@@ -97,8 +100,19 @@ export class Appender {
     this.transactions.verify(args, transaction, {
       accept: (verification) =>
         this.enqueue(replyTo, () => this.batchRoutine(args, replyTo, receivedMs, verification)),
-      reject: (errorCode, message) => this.reject(replyTo, errorCode, message),
+      reject: (errorCode, message) => this.rejectBatch(args, replyTo, errorCode, message),
     });
+  }
+
+  /** Rejects a batch that never reaches the write queue. */
+  private rejectBatch(
+    { batch }: ProduceArgs,
+    replyTo: Writer,
+    errorCode: ErrorCode,
+    message: string | null = null,
+  ): void {
+    release(batch);
+    this.reject(replyTo, errorCode, message);
   }
 
   /** `receivedMs` is only set for a traced batch. */
@@ -108,9 +122,7 @@ export class Appender {
     receivedMs: number | undefined,
     verification?: Verification,
   ): Routine<void> {
-    const append = this.appendBatch(args, replyTo, verification);
-    const isLocal = replyTo.worker === this.replica.out.workerIndex;
-    const routine = isLocal ? append : thenRecycle(append, args.batch);
+    const routine = borrowing(args.batch, () => this.appendBatch(args, replyTo, verification));
     return receivedMs === undefined ? routine : this.timed(routine, receivedMs);
   }
 
@@ -178,8 +190,8 @@ export class Appender {
       return this.rejectFull(replyTo);
     }
     const appended = yield* attempt(log.append(bytes, info, nowMs));
-    // A buffer from another worker is recycled right away, so followers can't be served from it.
-    const records = replyTo.worker === out.workerIndex ? bytes : undefined;
+    // A batch that was recompressed has a new buffer.
+    const records = bytes.buffer === batch.buffer ? batch : unpooled(bytes);
     this.finishAppend(leadership, appended, info, acks, nowMs, replyTo, records);
     if (verification !== undefined) this.transactions.afterAppend(info, verification);
     if (appended.ok && this.syncsEachBatch) yield* this.flusher.syncAll();
@@ -251,7 +263,7 @@ export class Appender {
     acks: number,
     nowMs: number,
     replyTo: Writer,
-    records?: Uint8Array,
+    records?: Lease,
   ): void {
     const { replica, flusher, leader } = this;
     if (!appended.ok) {
@@ -270,8 +282,8 @@ export class Appender {
       flusher.afterAppend();
     }
     if (writeError !== ErrorCode.NONE) return this.reject(replyTo, writeError);
-    const kept = leadership.followers.length > 0 ? records : undefined;
-    const batch = { end, replyTo, reply, records: kept };
+    const isKept = records !== undefined && acks === ACKS_ALL && leadership.followers.length > 0;
+    const batch = { end, replyTo, reply, records: isKept ? share(records) : undefined };
     leader.appended(leadership, acks, batch, info.baseOffset, info.sizeBytes);
   }
 
@@ -304,8 +316,7 @@ export class Appender {
     if (!isHung || (this.replica.leadership !== undefined && !this.isHandingOver)) return;
     const errorCode = ErrorCode.NOT_LEADER_OR_FOLLOWER;
     this.leader.rejectProducers(errorCode);
-    // The front door must not reuse a request's buffer while the disk may still read from it.
-    const reply = { ...errorReplies.produce(errorCode), isBeingSent: true } as const;
+    const reply = errorReplies.produce(errorCode);
     const { out } = this.replica;
     if (this.started !== undefined) out.reply(this.started, reply);
     this.started = undefined;
@@ -347,13 +358,4 @@ export class Appender {
     this.replica.logFullOnce("warn", `${message}: produce requests to it fail until there is room`);
     this.reject(replyTo, ErrorCode.KAFKA_STORAGE_ERROR, message);
   }
-}
-
-/**
- * A batch from another worker has its own buffer, which can be reused once the batch is written.
- */
-function* thenRecycle(append: Routine<void>, batch: Uint8Array): Routine<void> {
-  yield* append;
-  yield* adopt(batch);
-  yield* recycle(batch);
 }

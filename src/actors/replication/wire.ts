@@ -10,6 +10,8 @@
 //
 // Released nodes use this format, so names and field order must not change.
 
+import type { Lease } from "../../base/lease.ts";
+import { release, share } from "../../base/lease.ts";
 import type { Check } from "../../base/message-checks.ts";
 import { isCount, isErrorCode, isInt32, listOf, tuple } from "../../base/message-checks.ts";
 
@@ -60,7 +62,7 @@ export type RecordsItem = readonly [
   highWatermark: number,
   logStartOffset: number,
   /** Whole batches. A batch that is larger than a message comes in pieces. */
-  batches: Uint8Array,
+  batches: Lease,
   /** Remaining bytes of the same batch, which follow in the next messages. */
   bytesToCome: number,
 ];
@@ -120,14 +122,15 @@ export function* recordsMessages(
   if (group.length > 0) yield ["records", group];
 }
 
-/** Copies each piece, because the lane recycles a message's buffer after sending it. */
+/** Replaces the item's lease with one for each piece. */
 function* piecesOf(item: RecordsItem): Generator<LeaderMessage> {
   const [sub, from, to, highWatermark, logStartOffset, batches] = item;
   for (let at = 0; at < batches.length; at += PIECE_BYTES) {
-    const piece = batches.slice(at, at + PIECE_BYTES);
+    const piece = share(batches, batches.subarray(at, at + PIECE_BYTES));
     const bytesToCome = batches.length - at - piece.length;
     yield ["records", [[sub, from, to, highWatermark, logStartOffset, piece, bytesToCome]]];
   }
+  release(batches);
 }
 
 // ---------------------------------------------------------------- reading

@@ -1,5 +1,5 @@
 // The bulk lane's streams: framed messages over a TCP connection from the Sockets port. Large parts
-// of a message are sent without copying, and their buffers are recycled afterward.
+// of a message are sent without copying, and their leases are released afterward.
 //
 // Both sides send a heartbeat every second. That detects a dead connection in about three seconds,
 // whereas TCP would keep backing off.
@@ -8,6 +8,8 @@ import { lengthOf } from "../../../protocol/src/base/bytes.ts";
 import { certificateMismatch } from "../../../protocol/src/base/node-certificate.ts";
 import type { Fault, Outcome } from "../../../protocol/src/base/outcome.ts";
 import { failure, success } from "../../../protocol/src/base/outcome.ts";
+import type { Lease } from "../../base/lease.ts";
+import { release } from "../../base/lease.ts";
 import { ignoreEvents } from "./dialer.ts";
 import { decodePeerMessage, encodePeerMessage } from "./message-codec.ts";
 import type { Framed } from "./frames.ts";
@@ -65,8 +67,8 @@ class BulkStream implements PeerStream, ConnectionEvents {
   #ticks = 0;
   #timer: TimerHandle;
   #sentBytes = 0;
-  /** Lent buffers in flight, with the stream position at which each group ends. */
-  readonly #leaving: { readonly endsAt: number; readonly buffers: ReadonlySet<ArrayBuffer> }[] = [];
+  /** Leases in flight, with the stream position at which each group ends. */
+  readonly #leaving: { readonly endsAt: number; readonly leases: readonly Lease[] }[] = [];
 
   /** `events` receives the events until the handshake is done. */
   constructor(
@@ -97,10 +99,17 @@ class BulkStream implements PeerStream, ConnectionEvents {
       return true;
     }
     this.#write(frameOf(parts));
-    this.#noteLent(parts);
+    this.#releaseSent();
     const { bulkHighWaterBytes = HIGH_WATER_BYTES } = this.#ports.sockets;
     if (this.#connection.bufferedBytes() > bulkHighWaterBytes) this.#isFull = true;
     return !this.#isFull;
+  }
+
+  releaseWhenSent(leases: readonly Lease[]): void {
+    // A closed socket reports no buffered bytes, although a write may still be reading them.
+    if (this.#isOver || this.#isEnding) return;
+    this.#leaving.push({ endsAt: this.#sentBytes, leases });
+    this.#releaseSent();
   }
 
   close(): void {
@@ -126,24 +135,11 @@ class BulkStream implements PeerStream, ConnectionEvents {
     this.#connection.write(chunks);
   }
 
-  #noteLent(parts: readonly Uint8Array[]): void {
-    const { buffers } = this.#ports.disk;
-    if (buffers === undefined) return;
-    const lent = new Set<ArrayBuffer>();
-    for (const { buffer } of parts) {
-      if (buffer instanceof ArrayBuffer && buffer.byteLength >= buffers.bytesMin) lent.add(buffer);
-    }
-    if (lent.size > 0) this.#leaving.push({ endsAt: this.#sentBytes, buffers: lent });
-    this.#giveBack();
-  }
-
-  #giveBack(): void {
+  #releaseSent(): void {
     if (this.#leaving.length === 0) return;
     const leftBytes = this.#sentBytes - this.#connection.bufferedBytes();
     while (this.#leaving.length > 0 && this.#leaving[0]!.endsAt <= leftBytes) {
-      for (const buffer of this.#leaving.shift()!.buffers) {
-        this.#ports.disk.buffers?.recycle(buffer);
-      }
+      for (const lease of this.#leaving.shift()!.leases) release(lease);
     }
   }
 
@@ -172,7 +168,7 @@ class BulkStream implements PeerStream, ConnectionEvents {
   }
 
   drained(): void {
-    this.#giveBack();
+    this.#releaseSent();
     if (!this.#isFull || this.#isOver) return;
     this.#isFull = false;
     this.#events.drained();

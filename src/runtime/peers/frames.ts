@@ -1,10 +1,10 @@
 // Framing for the bulk lane: a four-byte length, then the message. Two special lengths signal a
 // heartbeat and a graceful close.
 //
-// Each received frame has its own buffer, which can be given away. Large buffers are lent.
+// Each received frame has its own buffer, and a large one is a lease.
 
-import { inOne, lengthOf, release, uninitialized } from "../../../protocol/src/base/bytes.ts";
-import type { ReadBuffers } from "../ports.ts";
+import { freeChunk, inOne, lengthOf, uninitialized } from "../../../protocol/src/base/bytes.ts";
+import type { LeasePool } from "../../base/lease.ts";
 
 const LENGTH_BYTES = 4;
 const HEARTBEAT = 0;
@@ -45,15 +45,15 @@ export class FrameReader {
   #lengthBytes = 0;
   #frame: Uint8Array<ArrayBuffer> | undefined;
   #at = 0;
-  readonly #buffers: ReadBuffers | undefined;
+  readonly #buffers: LeasePool | undefined;
 
   /** Large frames are read into `buffers`. */
-  constructor(bytesMax: number, buffers?: ReadBuffers) {
+  constructor(bytesMax: number, buffers?: LeasePool) {
     this.bytesMax = bytesMax;
     this.#buffers = buffers;
   }
 
-  /** Yields each frame that ends within the chunk, then releases the chunk. */
+  /** Yields each frame that ends within the chunk, then frees the chunk. */
   *read(chunk: Uint8Array): Generator<Framed, void, void> {
     for (let at = 0; at < chunk.byteLength;) {
       if (this.#frame === undefined) {
@@ -71,7 +71,7 @@ export class FrameReader {
       this.#frame = undefined;
       yield frame;
     }
-    release(chunk);
+    freeChunk(chunk);
   }
 
   #readLength(byte: number): "goodbye" | "tooLarge" | undefined {

@@ -10,6 +10,7 @@
 import { joined, lengthOf } from "../../../protocol/src/base/bytes.ts";
 import type { Outcome } from "../../../protocol/src/base/outcome.ts";
 import { failure } from "../../../protocol/src/base/outcome.ts";
+import type { Lease } from "../../base/lease.ts";
 import type { PeerTarget } from "../actor.ts";
 import type { Cell } from "../cell.ts";
 import type { Worker } from "../worker.ts";
@@ -36,13 +37,18 @@ const ARGUMENTS_MAX = 10_000;
 const REFUSED = "refused";
 const REFUSAL_MAX = 200;
 
+type OutgoingMessage = {
+  readonly parts: readonly Uint8Array[];
+  readonly leases: readonly Lease[] | undefined;
+};
+
 type OpenStream = {
   readonly hello: PeerHello;
   readonly stream: PeerStream;
   readonly dialed: boolean;
   hasRoom: boolean;
   /** Messages queued while the stream is full. Unused on the control lane. */
-  readonly waiting: (readonly Uint8Array[])[];
+  readonly waiting: OutgoingMessage[];
   waitingBytes: number;
 };
 
@@ -56,6 +62,11 @@ const casts = {
 /** A function call takes a limited number of arguments. */
 function asArguments(parts: readonly Uint8Array[]): readonly Uint8Array[] {
   return parts.length <= ARGUMENTS_MAX ? parts : [joined(parts)];
+}
+
+function write(open: OpenStream, { parts, leases }: OutgoingMessage): void {
+  open.hasRoom = open.stream.send(...asArguments(parts));
+  if (leases !== undefined) open.stream.releaseWhenSent?.(leases);
 }
 
 export class PeerLane {
@@ -260,7 +271,7 @@ export class PeerLane {
 
   // ------------------------------------------------------------ sending
 
-  send(sender: Cell, target: PeerTarget, message: unknown): void {
+  send(sender: Cell, target: PeerTarget, message: unknown, leases?: readonly Lease[]): void {
     const open = this.#find(target);
     if (this.#lane === "control") {
       if (open?.hasRoom !== true) return;
@@ -281,8 +292,8 @@ export class PeerLane {
     }
     const parts = peerMessageParts(message);
     this.#countOut(lengthOf(parts));
-    if (open.hasRoom) this.#sendNow(open, parts);
-    else this.#keep(open, parts);
+    if (open.hasRoom) this.#sendNow(open, { parts, leases });
+    else this.#keep(open, { parts, leases });
   }
 
   #countOut(bytes: number): void {
@@ -301,14 +312,14 @@ export class PeerLane {
     return undefined;
   }
 
-  #sendNow(open: OpenStream, parts: readonly Uint8Array[]): void {
-    open.hasRoom = open.stream.send(...asArguments(parts));
+  #sendNow(open: OpenStream, message: OutgoingMessage): void {
+    write(open, message);
     if (!open.hasRoom) this.#notifyAll("bulkFull", open.hello);
   }
 
-  #keep(open: OpenStream, parts: readonly Uint8Array[]): void {
-    open.waiting.push(parts);
-    open.waitingBytes += lengthOf(parts);
+  #keep(open: OpenStream, message: OutgoingMessage): void {
+    open.waiting.push(message);
+    open.waitingBytes += lengthOf(message.parts);
     if (open.waitingBytes <= WAITING_BYTES_MAX) return;
     open.waiting.length = 0;
     open.stream.close();
@@ -319,9 +330,9 @@ export class PeerLane {
     open.hasRoom = true;
     if (this.#lane === "control" || this.#open.get(this.#keyOf(open.hello)) !== open) return;
     while (open.hasRoom && open.waiting.length > 0) {
-      const parts = open.waiting.shift()!;
-      open.waitingBytes -= lengthOf(parts);
-      open.hasRoom = open.stream.send(...asArguments(parts));
+      const message = open.waiting.shift()!;
+      open.waitingBytes -= lengthOf(message.parts);
+      write(open, message);
     }
     if (open.hasRoom) this.#notifyAll("bulkDrained", open.hello);
   }

@@ -5,6 +5,7 @@
 import { inOne } from "../../../protocol/src/base/bytes.ts";
 import type { Outcome } from "../../../protocol/src/base/outcome.ts";
 import { failure, success } from "../../../protocol/src/base/outcome.ts";
+import { isLease, release, share } from "../../base/lease.ts";
 import { BLOB_EXTENSION, packWithBlobs, unpackWithBlobs } from "../envelope.ts";
 
 /** Size limit for one message between nodes. */
@@ -29,7 +30,7 @@ export function encodePeerMessage(message: unknown): Uint8Array {
   return inOne(peerMessageParts(message));
 }
 
-/** The decoded blobs are views of `bytes`. */
+/** The decoded blobs are views of `bytes`. If that's a lease, it's replaced by one for each blob. */
 export function decodePeerMessage(bytes: Uint8Array): Outcome<unknown> {
   const view = new DataView(bytes.buffer, bytes.byteOffset, bytes.byteLength);
   if (bytes.length < 8)
@@ -53,7 +54,12 @@ export function decodePeerMessage(bytes: Uint8Array): Outcome<unknown> {
   const wrong = findProblem(head);
   if (wrong !== undefined) return failure("corrupt", wrong);
   try {
-    return success(unpackWithBlobs(head, blobs));
+    const message = unpackWithBlobs(head, blobs);
+    if (isLease(bytes)) {
+      for (const blob of blobs) share(bytes, blob);
+      release(bytes);
+    }
+    return success(message);
   } catch (error) {
     return failure("corrupt", error instanceof Error ? error.message : String(error));
   }

@@ -76,8 +76,10 @@ export class PeerLinks {
         return this.#lanes[command.lane].forget(owner, command);
       case "subscribe":
         return this.#lanes[command.lane].subscribe(command.channel, owner);
-      case "send":
-        return this.#lanes[command.lane].send(owner, command, [command.channel, command.message]);
+      case "send": {
+        const { lane, channel, message, leases } = command;
+        return this.#lanes[lane].send(owner, command, [channel, message], leases);
+      }
     }
   }
 

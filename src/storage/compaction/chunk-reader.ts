@@ -20,6 +20,8 @@ import {
   rebuildBatches,
   recordsAt,
 } from "../../../protocol/src/kafka/record-batch.ts";
+import type { Lease } from "../../base/lease.ts";
+import { narrow } from "../../base/lease.ts";
 import type { Fates } from "./filter.ts";
 import { LOG_SUFFIX } from "../file-names.ts";
 import type { Segment } from "../log/segment.ts";
@@ -71,7 +73,7 @@ export class ChunkReader {
   }
 
   /** Reads as many whole batches from `position` as fit in a chunk, and at least one. */
-  *read(segment: Segment, position: number): Routine<Uint8Array> {
+  *read(segment: Segment, position: number): Routine<Lease> {
     this.throwIfStopped();
     const path = segment.path(LOG_SUFFIX);
     const bytesLeft = segment.sizeBytes - position;
@@ -82,7 +84,7 @@ export class ChunkReader {
       const bytes = yield* disk("read", { path, position, length: wanted });
       yield* this.pace(bytes.length);
       const whole = wholeBatches(bytes);
-      if (whole > 0) return bytes.subarray(0, whole);
+      if (whole > 0) return narrow(bytes, 0, whole);
       const size = bytes.length < recordsAt ? recordsAt : batchSizeOf(bytes);
       if (bytes.length < wanted || size <= wanted || size > bytesLeft) {
         const detail = `${path} has no complete record batch at byte ${position}`;

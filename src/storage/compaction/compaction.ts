@@ -11,7 +11,7 @@
 import type { HashKey } from "../../../protocol/src/base/half-sip-hash.ts";
 import { failure, need } from "../../../protocol/src/base/outcome.ts";
 import type { Routine } from "../../runtime/routine.ts";
-import { attempt, disk, recycle } from "../../runtime/routine.ts";
+import { attempt, disk } from "../../runtime/routine.ts";
 import {
   batchSizeOf,
   HAS_KEY,
@@ -25,6 +25,7 @@ import {
   recordCountOf,
   WORDS_PER_DIGEST,
 } from "../../../protocol/src/kafka/record-batch.ts";
+import { release } from "../../base/lease.ts";
 import type { ChunkLimits } from "./chunk-reader.ts";
 import { ChunkReader } from "./chunk-reader.ts";
 import type { FateRules } from "./filter.ts";
@@ -212,7 +213,7 @@ export class Compaction {
       }
       position += batches.length;
       this.bytesRead += batches.length;
-      yield* recycle(batches);
+      release(batches);
     }
     return true;
   }
@@ -297,7 +298,7 @@ export class Compaction {
         }
         position = end;
         this.bytesRead += batches.length;
-        yield* recycle(batches);
+        release(batches);
       }
     }
     const aborted = this.transactions?.takeKept();
@@ -317,7 +318,7 @@ export class Compaction {
       const batches = yield* this.reader.read(first, position);
       yield* this.write(cleaned, batches);
       position += batches.length;
-      yield* recycle(batches);
+      release(batches);
     }
     return true;
   }

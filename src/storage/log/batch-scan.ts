@@ -6,7 +6,7 @@ import type { LeaderEpochCache } from "./leader-epochs.ts";
 import type { Segment } from "./segment.ts";
 import { crc32cOf } from "../../../protocol/src/base/crc32c.ts";
 import type { Routine } from "../../runtime/routine.ts";
-import { disk, recycle, tryDisk } from "../../runtime/routine.ts";
+import { disk, tryDisk } from "../../runtime/routine.ts";
 import {
   attributesAt,
   baseOffsetOf,
@@ -20,6 +20,7 @@ import {
   recordCountOf,
   recordsAt,
 } from "../../../protocol/src/kafka/record-batch.ts";
+import { release } from "../../base/lease.ts";
 
 /** Bytes that a scan holds in memory at a time. */
 export const SCAN_CHUNK_BYTES = 1024 * 1024;
@@ -98,7 +99,7 @@ export function* scanBatches(options: ScanOptions, visit: BatchVisitor): Routine
     position += at;
     // The file is shorter than expected.
     if (at === 0) break;
-    yield* recycle(bytes);
+    release(bytes);
   }
   return { position, nextOffset, epoch, hasGaps };
 }

@@ -3,28 +3,27 @@
 // When many consumers follow a log, one reads the file and the rest get the same bytes from
 // `SharedReads`. All logs on a worker share one LRU cache, so that one limit bounds its memory.
 //
-// The cache and each reader `retain` a shared buffer, and it's reused once the last one recycles
-// it. With fresh buffers, garbage collection took a third of the worker's time with ten consumers
+// The cache and each reader hold a lease on a shared buffer, which is reused after the last one
+// ends. With fresh buffers, garbage collection took a third of the worker's time with ten consumers
 // (benchmarks `tail-10` and `tail-100`).
 //
 // Hot: once per fetched partition.
 
 import { batchSizeAt } from "../../../protocol/src/kafka/record-batch.ts";
+import type { Lease } from "../../base/lease.ts";
+import { release, share } from "../../base/lease.ts";
 import type { Segment } from "./segment.ts";
 
 const SHARED_READS_BYTES_DEFAULT = 8 * 1024 * 1024;
 /** Keeps one log from evicting all the others. */
 const READ_BYTES_MAX = 1024 * 1024;
 
-type Kept = { readonly position: number; readonly bytes: Uint8Array };
+type Kept = { readonly position: number; readonly bytes: Lease };
 
 export class SharedReads {
   readonly bytesMax: number;
   /** Keyed by segment rather than path, because a recreated topic has the same paths. */
   readonly #bySegment = new Map<Segment, Kept>();
-  /** Includes evicted buffers, which responses in flight may still use. */
-  readonly #shared = new WeakSet<ArrayBufferLike>();
-  #evicted: Uint8Array[] = [];
   #bytes = 0;
   /** Incremented whenever a cached file may have changed. */
   changes = 0;
@@ -40,44 +39,23 @@ export class SharedReads {
   /**
    * Returns the range if it's fully cached and starts with a whole batch. Don't modify the result.
    */
-  find(segment: Segment, position: number, length: number): Uint8Array | undefined {
+  find(segment: Segment, position: number, length: number): Lease | undefined {
     const kept = this.#bySegment.get(segment);
     if (kept === undefined) return undefined;
     const at = position - kept.position;
     if (at < 0 || at + length > kept.bytes.length) return undefined;
     const found = kept.bytes.subarray(at, at + length);
-    return batchSizeAt(found, 0) > 0 ? found : undefined;
+    return batchSizeAt(found, 0) > 0 ? share(kept.bytes, found) : undefined;
   }
 
-  /**
-   * The caller must retain `bytes` for the cache, and recycle them when `takeEvicted` returns them.
-   */
-  keep(segment: Segment, position: number, bytes: Uint8Array): void {
+  keep(segment: Segment, position: number, bytes: Lease): void {
     this.#evict(segment);
     this.#bySegment.set(segment, { position, bytes });
-    this.#shared.add(bytes.buffer);
     this.#bytes += bytes.length;
     for (const oldest of this.#bySegment.keys()) {
       if (this.#bytes <= this.bytesMax) return;
       this.#evict(oldest);
     }
-  }
-
-  /** Returns the buffers evicted since the last call. */
-  takeEvicted(): readonly Uint8Array[] {
-    const evicted = this.#evicted;
-    this.#evicted = [];
-    return evicted;
-  }
-
-  /** Marks a buffer as private to one reader. It may have been shared before it was recycled. */
-  noteUnshared({ buffer }: Uint8Array): void {
-    this.#shared.delete(buffer);
-  }
-
-  /** Whether other readers may hold the same buffer, in which case it must not be transferred. */
-  isShared({ buffer }: Uint8Array): boolean {
-    return this.#shared.has(buffer);
   }
 
   /** Call when the segment's content has changed or been deleted. */
@@ -91,7 +69,7 @@ export class SharedReads {
     if (kept === undefined) return;
     this.#bySegment.delete(segment);
     this.#bytes -= kept.bytes.length;
-    this.#evicted.push(kept.bytes);
+    release(kept.bytes);
   }
 }
 

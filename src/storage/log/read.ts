@@ -6,11 +6,10 @@
 //
 // Hot: once per fetched partition.
 
-import { inOne } from "../../../protocol/src/base/bytes.ts";
 import type { Fault } from "../../../protocol/src/base/outcome.ts";
 import { failure, FaultRaised, need } from "../../../protocol/src/base/outcome.ts";
 import type { Routine } from "../../runtime/routine.ts";
-import { attempt, disk, recycle, retain } from "../../runtime/routine.ts";
+import { attempt, disk } from "../../runtime/routine.ts";
 import {
   baseOffsetOf,
   batchSizeAt,
@@ -22,6 +21,9 @@ import {
   recordCountOf,
   recordsAt,
 } from "../../../protocol/src/kafka/record-batch.ts";
+import { joined } from "../../../protocol/src/base/bytes.ts";
+import type { Lease } from "../../base/lease.ts";
+import { firstLease, narrow, noBytes, release, share } from "../../base/lease.ts";
 import { LOG_SUFFIX } from "../file-names.ts";
 import { checkSegment, nextOffsetBefore, skipDamage } from "./damage.ts";
 import { indexesOf } from "../indexes/segment-indexes.ts";
@@ -38,8 +40,6 @@ const NO_INDEX_BYTES = 64 * 1024;
 /** Segments rarely change, so this many restarts indicate a bug. */
 const ATTEMPTS_MAX = 8;
 
-const NOTHING = new Uint8Array(0);
-
 export type ReadRequest = {
   readonly offset: number;
   readonly maxBytes: number;
@@ -53,7 +53,7 @@ export type ReadRequest = {
  * Returns whole batches, from the one at or after `offset`. The buffer may be shared
  * (`SharedReads`).
  */
-export function* readBatches(state: LogState, request: ReadRequest): Routine<Uint8Array> {
+export function* readBatches(state: LogState, request: ReadRequest): Routine<Lease> {
   for (let attempts = 1; ; attempts++) {
     checkRange(state, request.offset);
     const { segments, layout } = state;
@@ -69,13 +69,9 @@ export function* readBatches(state: LogState, request: ReadRequest): Routine<Uin
  * If compaction has left only empty batches, continues into the next segment. A Java consumer's
  * poll would treat a response without records as the end of the data.
  */
-function* withRecords(
-  state: LogState,
-  request: ReadRequest,
-  first: Uint8Array,
-): Routine<Uint8Array> {
+function* withRecords(state: LogState, request: ReadRequest, first: Lease): Routine<Lease> {
   if (first.byteLength === 0 || recordCountOf(first) > 0) return first;
-  const parts: Uint8Array[] = [];
+  const parts: Lease[] = [];
   let { offset, maxBytes } = request;
   for (let read = first; ;) {
     parts.push(read);
@@ -88,7 +84,10 @@ function* withRecords(
     if (!rest.ok || rest.value.byteLength === 0) break;
     read = rest.value;
   }
-  return inOne(parts);
+  if (parts.length === 1) return first;
+  const all = firstLease(joined(parts));
+  for (const part of parts) release(part);
+  return all;
 }
 
 /** Returns the offset after the batches if all are empty, otherwise undefined. */
@@ -112,9 +111,9 @@ function checkRange(state: LogState, offset: number): void {
   );
 }
 
-function* readFrom(state: LogState, request: ReadRequest): Routine<Uint8Array> {
+function* readFrom(state: LogState, request: ReadRequest): Routine<Lease> {
   const end = Math.min(request.end, state.logEndOffset);
-  if (request.offset >= end) return NOTHING;
+  if (request.offset >= end) return noBytes;
   const damage = state.damageAt(request.offset);
   if (damage !== undefined) throwDamage(damage);
   const { segments } = state;
@@ -138,7 +137,7 @@ function* readFrom(state: LogState, request: ReadRequest): Routine<Uint8Array> {
     );
     if (behind !== undefined) throwDamage(behind);
   }
-  return NOTHING;
+  return noBytes;
 }
 
 function throwDamage({ path, fromPosition, reason }: DamagedRange): never {
@@ -150,7 +149,7 @@ function* readSegment(
   state: LogState,
   segment: Segment,
   request: ReadRequest,
-): Routine<Uint8Array | "again" | null> {
+): Routine<Lease | "again" | null> {
   const { offset, maxBytes, wholeFirstBatch } = request;
   const range = yield* rangeToRead(state, segment, request);
   let { position } = range;
@@ -164,7 +163,7 @@ function* readSegment(
     const bytes = yield* readRange(state, segment, position, length, isExact);
     if (segment.isReplaced) return "again";
     // The segment was truncated during the read.
-    if (bytes.length < length && segment.sizeBytes < position + length) return NOTHING;
+    if (bytes.length < length && segment.sizeBytes < position + length) return noBytes;
     const at = skipBelow(bytes, offset, limit - position);
     if (at >= 0 && isWholeAt(bytes, at)) {
       return yield* takeBatches(state, segment, request, position, bytes, at);
@@ -176,7 +175,8 @@ function* readSegment(
       const least = nextOffsetBefore(bytes, missing, segment.baseOffset);
       return yield* skipDamage(state, segment, offset, position + missing, least);
     }
-    if (at >= 0 && size > maxBytes && !wholeFirstBatch) return NOTHING;
+    release(bytes);
+    if (at >= 0 && size > maxBytes && !wholeFirstBatch) return noBytes;
     position += missing;
     wanted = Math.max(wanted, size);
   }
@@ -196,26 +196,20 @@ function* readRange(
   position: number,
   length: number,
   isExact: boolean,
-): Routine<Uint8Array> {
+): Routine<Lease> {
   const path = segment.path(LOG_SUFFIX);
   // Only reads that start at a known batch boundary are worth sharing.
   const found = isExact ? sharedReads.find(segment, position, length) : undefined;
   if (found !== undefined) {
     readCrowd.shared();
-    yield* retain(found);
     return found;
   }
   const isWanted = isExact && readCrowd.reads(position, length);
   const { changes } = sharedReads;
   const bytes = yield* disk("read", { path, position, length });
   // Don't cache bytes that were truncated or replaced during the read.
-  if (isWanted && sharedReads.changes === changes) {
-    yield* retain(bytes);
-    sharedReads.keep(segment, position, bytes);
-    for (const evicted of sharedReads.takeEvicted()) yield* recycle(evicted);
-  } else {
-    sharedReads.noteUnshared(bytes);
-  }
+  if (isWanted && sharedReads.changes === changes)
+    sharedReads.keep(segment, position, share(bytes));
   return bytes;
 }
 
@@ -284,9 +278,9 @@ function* takeBatches(
   segment: Segment,
   request: ReadRequest,
   position: number,
-  bytes: Uint8Array,
+  bytes: Lease,
   first: number,
-): Routine<Uint8Array | "again"> {
+): Routine<Lease | "again"> {
   const { maxBytes, end, wholeFirstBatch } = request;
   let at = first;
   let nextOffset = request.offset;
@@ -312,8 +306,12 @@ function* takeBatches(
     at += size;
     if (at === bytes.length) break;
   }
-  if (at > first) state.hints.remember(nextOffset, segment.baseOffset, position + at);
-  return bytes.subarray(first, at);
+  if (at === first) {
+    release(bytes);
+    return noBytes;
+  }
+  state.hints.remember(nextOffset, segment.baseOffset, position + at);
+  return narrow(bytes, first, at);
 }
 
 /**

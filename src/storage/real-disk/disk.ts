@@ -4,8 +4,8 @@
 
 import * as fs from "node:fs";
 import { BufferPool } from "../../../protocol/src/base/buffer-pool.ts";
-import { uninitialized } from "../../../protocol/src/base/bytes.ts";
-import { LentBuffers } from "../../base/lent-buffers.ts";
+import type { Lease } from "../../base/lease.ts";
+import { firstLease, LeasePool, release } from "../../base/lease.ts";
 import type { Outcome } from "../../../protocol/src/base/outcome.ts";
 import { success } from "../../../protocol/src/base/outcome.ts";
 import { setImmediate } from "../../../protocol/src/base/timers.ts";
@@ -28,7 +28,7 @@ export type RealDisk = Disk & {
 };
 
 /** Reads of at least this size use pooled buffers. */
-const LENT_BYTES_MIN = 64 * 1024;
+const POOLED_BYTES_MIN = 64 * 1024;
 const READ_BYTES_KEPT_MAX = 16 * 1024 * 1024;
 
 type Done = (outcome: Outcome<unknown>) => void;
@@ -60,7 +60,7 @@ export function realDisk({
   const lanes = new DiskLanes(roots, poolThreadsMax, reserve);
   const files = new OpenFiles(openFilesMax, lanes);
   const directories = new DirectorySyncs(lanes);
-  const buffers = new LentBuffers(new BufferPool(READ_BYTES_KEPT_MAX), LENT_BYTES_MIN);
+  const buffers = new LeasePool(new BufferPool(READ_BYTES_KEPT_MAX), POOLED_BYTES_MIN);
   const order = new PathOrder();
   const writes = new Writes(
     { files, lanes, order },
@@ -89,7 +89,7 @@ type Parts = {
   readonly writes: Writes;
   readonly names: NameChanges;
   readonly directories: DirectorySyncs;
-  readonly buffers: LentBuffers;
+  readonly buffers: LeasePool;
 };
 
 function submit(parts: Parts, request: DiskRequest, done: Done): Outcome<unknown> | undefined {
@@ -146,28 +146,24 @@ function carryOut({ files, buffers }: Parts, request: Immediate): unknown {
 
 function read(
   files: OpenFiles,
-  buffers: LentBuffers,
+  buffers: LeasePool,
   { path, position, length }: DiskArgs<"read">,
-): Uint8Array<ArrayBuffer> {
+): Lease {
   const { fd } = files.forReading(path);
-  const bytes = length < buffers.bytesMin ? uninitialized(length) : buffers.take(length);
+  const bytes = buffers.take(length);
   let filled = 0;
   while (filled < length) {
     const count = fs.readSync(fd, bytes, filled, length - filled, position + filled);
-    if (count === 0) return shortened(buffers, bytes, filled);
+    if (count === 0) return shortened(bytes, filled);
     filled += count;
   }
   return bytes;
 }
 
 /** After a short read, copies the bytes into a buffer of the exact size. */
-function shortened(
-  buffers: LentBuffers,
-  bytes: Uint8Array<ArrayBuffer>,
-  length: number,
-): Uint8Array<ArrayBuffer> {
-  const short = bytes.slice(0, length);
-  buffers.recycle(bytes.buffer);
+function shortened(bytes: Lease, length: number): Lease {
+  const short = firstLease(bytes.slice(0, length));
+  release(bytes);
   return short;
 }
 

@@ -5,7 +5,7 @@
 //   0 offset int64    8 length int32    12 CRC-32 int32    16 magic int8    17 attributes int8    18 ...
 
 import type { Routine } from "../../runtime/routine.ts";
-import { disk, recycle } from "../../runtime/routine.ts";
+import { disk } from "../../runtime/routine.ts";
 import {
   baseOffsetOf,
   batchSizeOf,
@@ -13,6 +13,7 @@ import {
   magicOf,
   readInt32,
 } from "../../../protocol/src/kafka/record-batch.ts";
+import { release } from "../../base/lease.ts";
 
 export const OLD_FORMAT_REASON =
   "the records have a format from before Kafka 0.11: they are kept but not served. " +
@@ -41,7 +42,7 @@ export function* endOfOldFormat(path: string, from: number, to: number): Routine
       // A compressed record carries the offset of the last record inside it.
       nextOffset = baseOffsetOf(bytes, at) + 1;
     }
-    yield* recycle(bytes);
+    release(bytes);
     if (at === 0) return nextOffset;
     position += at;
   }

@@ -12,7 +12,7 @@
 
 import { need } from "../../../protocol/src/base/outcome.ts";
 import type { Routine } from "../../runtime/routine.ts";
-import { attempt, disk, recycle } from "../../runtime/routine.ts";
+import { attempt, borrowing, disk } from "../../runtime/routine.ts";
 import { unlinkIfThere, writeAll, writeDerivedFile } from "../disk-steps.ts";
 import { LOG_SUFFIX } from "../file-names.ts";
 import type { ScanStart } from "./recovery.ts";
@@ -38,9 +38,8 @@ export function* rewriteTail(state: LogState, start: ScanStart): Routine<void> {
     let position = index === 0 ? start.position : 0;
     while (position < segment.sizeBytes) {
       const length = Math.min(CHUNK_BYTES, segment.sizeBytes - position);
-      const bytes = yield* disk("read", { path, position, length });
-      need(yield* writeAll(path, position, [bytes]));
-      yield* recycle(bytes);
+      const read = yield* disk("read", { path, position, length });
+      need(yield* borrowing(read, (bytes) => writeAll(path, position, [bytes])));
       position += length;
     }
     yield* disk("datasync", { path });

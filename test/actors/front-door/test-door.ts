@@ -13,6 +13,7 @@ import { apiOf } from "../../../protocol/src/kafka/api-keys.ts";
 import { readResponseHeader, writeRequestHeader } from "../../../protocol/src/kafka/frame.ts";
 import type { Draft, InferShape, Message, Shape } from "../../../protocol/src/kafka/schema.ts";
 import { Reader, Writer } from "../../../protocol/src/kafka/wire.ts";
+import { unpooled } from "../../../src/base/lease.ts";
 import type { Connection, ConnectionEvents, ListenerEvents } from "../../../src/runtime/ports.ts";
 import type { Authorizer } from "../../../src/security/authorizer.ts";
 import type { Heard } from "../../support/actor-harness.ts";
@@ -331,14 +332,17 @@ export function produced(reply: Partial<ProduceReply> = {}): ProduceReply {
   };
 }
 
-export function fetched(reply: Partial<FetchReply> = {}): FetchReply {
+export function fetched({
+  records = new Uint8Array(0),
+  ...reply
+}: Partial<Omit<FetchReply, "records"> & { records: Uint8Array }> = {}): FetchReply {
   const highWatermark = reply.highWatermark ?? 0;
   return {
     errorCode: 0,
     highWatermark,
     lastStableOffset: highWatermark,
     logStartOffset: 0,
-    records: new Uint8Array(0),
+    records: unpooled(records),
     divergingEpoch: null,
     abortedTransactions: null,
     ...reply,

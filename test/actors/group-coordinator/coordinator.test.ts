@@ -2,6 +2,7 @@ import { strict as assert } from "node:assert";
 import { test } from "node:test";
 import { ErrorCode } from "../../../protocol/src/kafka/error-codes.ts";
 import { buildBatch } from "../../../protocol/src/kafka/record-batch.ts";
+import { unpooled } from "../../../src/base/lease.ts";
 import { partition, TOPIC_ID } from "../coordinator/stage.ts";
 import { coordinator, CoordinatorStage } from "./stage.ts";
 
@@ -74,7 +75,7 @@ test("counts and skips records without a group ID", () => {
   const strange = [Uint8Array.of(0), Uint8Array.of(0, 1, 0x7f, 0xff, 65)];
   const records = strange.map((key) => ({ key, value: Uint8Array.of(1), timestampMs }));
   const batch = buildBatch(records);
-  stage.harness.ask(partition, "produce", { batch, acks: -1, produceVersion: 13 });
+  stage.harness.ask(partition, "produce", { batch: unpooled(batch), acks: -1, produceVersion: 13 });
   stage.commit("a", 3);
   const later = stage.restart();
   assert.equal(later.offset("a"), 3);
@@ -96,7 +97,7 @@ test("loads the rest of a group when one record has an unknown format", () => {
     timestampMs: 1_700_000_000_000,
   }));
   stage.harness.ask(partition, "produce", {
-    batch: buildBatch(records),
+    batch: unpooled(buildBatch(records)),
     acks: -1,
     produceVersion: 13,
   });

@@ -2,6 +2,7 @@ import { strict as assert } from "node:assert";
 import { describe, test } from "node:test";
 import { ErrorCode } from "../../../protocol/src/kafka/error-codes.ts";
 import { stampBaseOffset, stampLeaderEpoch } from "../../../protocol/src/kafka/record-batch.ts";
+import { unpooled } from "../../../src/base/lease.ts";
 import { ReplicaSet } from "../../support/replica-set.ts";
 import { batchOf, partition } from "./stage.ts";
 
@@ -21,7 +22,9 @@ function send(
   batches: Uint8Array,
   more: Partial<typeof marks> = {},
 ) {
-  return set.node(2).ask(partition, "replicate", { ...marks, from, batches, ...more });
+  return set
+    .node(2)
+    .ask(partition, "replicate", { ...marks, from, batches: unpooled(batches), ...more });
 }
 
 describe("appending on a follower", () => {

@@ -1,8 +1,19 @@
 import { strict as assert } from "node:assert";
 import { test } from "node:test";
 import { ErrorCode } from "../../../protocol/src/kafka/error-codes.ts";
+import { BufferPool } from "../../../protocol/src/base/buffer-pool.ts";
+import type { Lease } from "../../../src/base/lease.ts";
+import { firstLease, release } from "../../../src/base/lease.ts";
 import { batchOf, partition, Stage } from "./stage.ts";
 import { ReplicaSet } from "../../support/replica-set.ts";
+
+/** Returns a batch in a pooled buffer, like that of a request. */
+function pooledBatch(pool: BufferPool): Lease {
+  const batch = batchOf(["a"]);
+  const lease = firstLease(pool.take(batch.length), pool);
+  lease.set(batch);
+  return lease;
+}
 
 test("acks=all waits until every in-sync replica has the batch", () => {
   const set = new ReplicaSet();
@@ -46,14 +57,17 @@ test("a follower rejects client requests, and a leader rejects replication", () 
 
 test("serves a follower that keeps up from the request's buffer, which is free once the producer is answered", () => {
   const set = new ReplicaSet();
-  const batch = batchOf(["a"]);
+  const pool = new BufferPool(1024);
+  const batch = pooledBatch(pool);
   const produced = set.produce(batch);
   const taken = set.take(2);
   assert.equal(taken.reply.records.buffer, batch.buffer);
   set.given(2, taken);
   set.report(2);
+  assert.equal(pool.keptBytes, 0);
   set.copy(3);
-  assert.equal(produced.value.isBeingSent, undefined);
+  assert.equal(produced.answered, true);
+  assert.equal(pool.keptBytes, 1024);
   set.assertSameLogs(1, 2, 3);
 });
 
@@ -63,13 +77,26 @@ test("reads small batches from the log, many at a time", () => {
   assert.deepEqual(Stage.batches(set.take(2).reply), [0, 1, 2]);
 });
 
-test("marks the request's buffer as in use if a follower that left the in-sync set may still need it", () => {
+test("releases the batch of a rejected request", () => {
+  for (const options of [{ acks: 7 }, { acks: -1 }]) {
+    const set = new ReplicaSet({ config: { "max.message.bytes": "20" } });
+    const pool = new BufferPool(1024);
+    assert.notEqual(set.produce(pooledBatch(pool), options).value.errorCode, ErrorCode.NONE);
+    assert.equal(pool.keptBytes, 1024);
+  }
+});
+
+test("keeps the request's buffer in use while a follower that left the in-sync set still needs it", () => {
   const set = new ReplicaSet();
-  const produced = set.produce(["a"]);
-  set.take(2);
+  const pool = new BufferPool(1024);
+  const produced = set.produce(pooledBatch(pool));
+  const taken = set.take(2);
   set.setIsr([1, 3]);
   set.copy(3);
-  assert.equal(produced.value.isBeingSent, true);
+  assert.equal(produced.answered, true);
+  assert.equal(pool.keptBytes, 0);
+  release(taken.reply.records);
+  assert.equal(pool.keptBytes, 1024);
   const next = batchOf(["b"]);
   set.produce(next);
   assert.notEqual(

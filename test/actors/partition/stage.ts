@@ -20,6 +20,8 @@ import { baseOffsetOf, batchSizeOf, buildBatch } from "../../../protocol/src/kaf
 import { jobRunner } from "../../../src/runtime/jobs.ts";
 import type { Disk, Job, Jobs } from "../../../src/runtime/ports.ts";
 import type { Outcome } from "../../../protocol/src/base/outcome.ts";
+import type { Lease } from "../../../src/base/lease.ts";
+import { unpooled } from "../../../src/base/lease.ts";
 import { memoryDisk } from "../../../src/storage/memory-disk.ts";
 import type { Asked } from "../../support/actor-harness.ts";
 import { ActorHarness } from "../../support/actor-harness.ts";
@@ -69,11 +71,9 @@ export function record(value: string, more: Partial<RecordDraft> = {}): RecordDr
   return { key: utf8.encode("k"), value: utf8.encode(value), timestampMs: NOW_MS, ...more };
 }
 
-export function batchOf(values: readonly string[], options: BatchOptions = {}): Uint8Array {
-  return buildBatch(
-    values.map((value) => record(value)),
-    options,
-  );
+export function batchOf(values: readonly string[], options: BatchOptions = {}): Lease {
+  const records = values.map((value) => record(value));
+  return unpooled(buildBatch(records, options));
 }
 
 /** Returns a leader role with node 1 as the only replica. */
@@ -156,7 +156,11 @@ export class Stage {
   }
 
   produce(batch: Uint8Array, { acks = -1, version = 13 } = {}): Asked<ProduceReply> {
-    return this.harness.ask(partition, "produce", { batch, acks, produceVersion: version });
+    return this.harness.ask(partition, "produce", {
+      batch: unpooled(batch),
+      acks,
+      produceVersion: version,
+    });
   }
 
   /** Produces a batch, asserts success, and returns the base offset. */

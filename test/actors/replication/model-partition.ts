@@ -18,6 +18,7 @@ import {
   batchLengthAt,
   lastOffsetDeltaAt,
 } from "../../../protocol/src/kafka/record-batch/header.ts";
+import { noBytes, unpooled } from "../../../src/base/lease.ts";
 import type {
   FollowerReply,
   PartitionProtocol,
@@ -137,7 +138,7 @@ export class ModelPartition {
     const ends = { highWatermark, logStartOffset, logEndOffset };
     const answer = {
       errorCode: ErrorCode.NONE,
-      records: new Uint8Array(0),
+      records: noBytes,
       divergingEpoch: null,
       ...ends,
     };
@@ -158,7 +159,10 @@ export class ModelPartition {
     const read = wanted.filter(
       ({ bytes: { length } }, at) => (bytes += length) <= maxBytes || at === 0,
     );
-    return { ...answer, records: Buffer.concat(read.map((batch) => batch.bytes)).subarray() };
+    return {
+      ...answer,
+      records: unpooled(Buffer.concat(read.map((batch) => batch.bytes)).subarray()),
+    };
   }
 
   // ------------------------------------------------------------ as a follower

@@ -1,5 +1,5 @@
 // Admission control for request bodies: a byte budget shared by all connections of a worker. A
-// frame reserves its bytes before its body is read, and returns them once the request is answered.
+// frame reserves its bytes before its body is read, and frees them once the request is answered.
 // Frames that don't fit wait in FIFO order, so small frames can't starve a large one. A frame
 // larger than the whole pool is admitted alone.
 //
@@ -18,7 +18,7 @@ const CLASSES = [
 ] as const;
 
 /** The part of the pools that a connection uses. */
-export type Admission = Pick<AdmissionPool, "take" | "giveBack" | "stopWaiting">;
+export type Admission = Pick<AdmissionPool, "reserve" | "free" | "stopWaiting">;
 
 export class AdmissionPools implements Admission {
   readonly bytesMax: number;
@@ -37,12 +37,12 @@ export class AdmissionPools implements Admission {
     return this.#pools.reduce((sum, { waiting }) => sum + waiting, 0);
   }
 
-  take(connectionId: number, bytes: number, admitted: () => void): boolean {
-    return this.#poolOf(bytes).take(connectionId, bytes, admitted);
+  reserve(connectionId: number, bytes: number, admitted: () => void): boolean {
+    return this.#poolOf(bytes).reserve(connectionId, bytes, admitted);
   }
 
-  giveBack(bytes: number): void {
-    this.#poolOf(bytes).giveBack(bytes);
+  free(bytes: number): void {
+    this.#poolOf(bytes).free(bytes);
   }
 
   stopWaiting(connectionId: number): void {
@@ -78,7 +78,7 @@ export class AdmissionPool {
    * Returns true if the bytes were reserved. Otherwise queues the connection and calls `admitted`
    * once they are, unless `stopWaiting` is called first.
    */
-  take(connectionId: number, bytes: number, admitted: () => void): boolean {
+  reserve(connectionId: number, bytes: number, admitted: () => void): boolean {
     assert(!this.#waiting.has(connectionId), "a connection waits for one frame at a time");
     if (this.#waiting.size === 0 && this.#hasRoom(bytes)) {
       this.#bytes += bytes;
@@ -88,9 +88,9 @@ export class AdmissionPool {
     return false;
   }
 
-  giveBack(bytes: number): void {
+  free(bytes: number): void {
     this.#bytes -= bytes;
-    assert(this.#bytes >= 0, "more bytes were returned than reserved");
+    assert(this.#bytes >= 0, "more bytes were freed than reserved");
     this.#admitNext();
   }
 

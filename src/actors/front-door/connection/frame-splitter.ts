@@ -8,20 +8,16 @@
 // actually arrive.
 
 import type { BufferPool } from "../../../../protocol/src/base/buffer-pool.ts";
-import { release } from "../../../../protocol/src/base/bytes.ts";
+import { freeChunk } from "../../../../protocol/src/base/bytes.ts";
+import type { Lease } from "../../../base/lease.ts";
+import { firstLease, noBytes, release, unpooled } from "../../../base/lease.ts";
 
 /** Reasons why a connection's bytes aren't valid Kafka frames. */
 export type FrameProblem = "negativeLength" | "tooLong" | "http" | "tls";
 
 export type Frame = {
   /** Excludes the length prefix. */
-  readonly bytes: Uint8Array;
-  /** True if nothing else uses the underlying ArrayBuffer, so it can be transferred. */
-  readonly ownsBuffer: boolean;
-  /** The pool that the buffer returns to once the request is answered. */
-  readonly lender: BufferPool | undefined;
-  /** True if the bytes may still be read after the response. The buffer is then not reused. */
-  isHeld: boolean;
+  readonly bytes: Lease;
   /** True once the frame's memory has been released. */
   isDone: boolean;
 };
@@ -49,7 +45,7 @@ const GROWTH_FACTOR = 256;
 export class FrameSplitter {
   /** Raised after a successful login. */
   #frameBytesMax: number;
-  readonly #lender: BufferPool;
+  readonly #pool: BufferPool;
   /** Unconsumed chunks in order. `#at` is the position in the first one. */
   #chunks: Uint8Array[] = [];
   #at = 0;
@@ -59,15 +55,15 @@ export class FrameSplitter {
   #lengthBytes = 0;
   #admitted = false;
   /** Buffer for a frame that spans chunks. */
-  #gathered: Uint8Array<ArrayBuffer> | undefined;
+  #gathered: Lease | undefined;
   #gatheredBytes = 0;
   #frame: Frame | undefined;
   #isFirstFrame = true;
   #problem: FrameProblem | undefined;
 
-  constructor(frameBytesMax: number, lender: BufferPool) {
+  constructor(frameBytesMax: number, pool: BufferPool) {
     this.#frameBytesMax = frameBytesMax;
-    this.#lender = lender;
+    this.#pool = pool;
   }
 
   raiseLimit(frameBytesMax: number): void {
@@ -130,9 +126,9 @@ export class FrameSplitter {
    * collector, connections that drop in mid-frame would tie up tens of megabytes.
    */
   stop(): void {
-    if (this.#gathered !== undefined) this.#lender.giveBack(this.#gathered.buffer);
+    if (this.#gathered !== undefined) release(this.#gathered);
     this.#gathered = undefined;
-    for (const chunk of this.#chunks.slice(this.#isFirstViewed ? 1 : 0)) release(chunk);
+    for (const chunk of this.#chunks.slice(this.#isFirstViewed ? 1 : 0)) freeChunk(chunk);
     this.#chunks = [];
     this.#at = 0;
     this.#isFirstViewed = false;
@@ -162,18 +158,18 @@ export class FrameSplitter {
     if (this.#gathered === undefined) {
       const chunk = this.#chunks[0];
       const at = this.#at;
-      if (length === 0) return frameOf(new Uint8Array(0), false);
+      if (length === 0) return frameOf(noBytes);
       if (chunk === undefined) return undefined;
       if (chunk.length - at >= length) {
         const bytes = chunk.subarray(at, at + length);
-        const ownsBuffer = isAllOf(chunk, at - LENGTH_BYTES, at + length);
+        const isAlone = isAllOf(chunk, at - LENGTH_BYTES, at + length);
         this.#isFirstViewed = true;
         this.#advance(length);
-        return frameOf(bytes, ownsBuffer);
+        return frameOf(isAlone ? firstLease(bytes) : unpooled(bytes));
       }
       this.#gatheredBytes = 0;
-      const isTrusted = length <= TRUSTED_BYTES || this.#lender.hasRoomFor(length);
-      this.#gathered = this.#lender.take(isTrusted ? length : FIRST_ROOM_BYTES);
+      const isTrusted = length <= TRUSTED_BYTES || this.#pool.hasRoomFor(length);
+      this.#gathered = this.#take(isTrusted ? length : FIRST_ROOM_BYTES);
     }
     while (this.#gatheredBytes < length) {
       const chunk = this.#chunks[0];
@@ -185,16 +181,20 @@ export class FrameSplitter {
       this.#gatheredBytes += bytes;
       this.#advance(bytes);
     }
-    const frame = frameOf(this.#gathered, true, this.#lender);
+    const frame = frameOf(this.#gathered);
     this.#gathered = undefined;
     return frame;
   }
 
-  #moreRoom(): Uint8Array<ArrayBuffer> {
+  #take(length: number): Lease {
+    return firstLease(this.#pool.take(length), this.#pool);
+  }
+
+  #moreRoom(): Lease {
     const before = this.#gathered!;
-    const room = this.#lender.take(Math.min(this.#length, before.length * GROWTH_FACTOR));
+    const room = this.#take(Math.min(this.#length, before.length * GROWTH_FACTOR));
     room.set(before);
-    this.#lender.giveBack(before.buffer);
+    release(before);
     return room;
   }
 
@@ -202,14 +202,14 @@ export class FrameSplitter {
     this.#at += bytes;
     if (this.#at < this.#chunks[0]!.length) return;
     const chunk = this.#chunks.shift()!;
-    if (!this.#isFirstViewed) release(chunk);
+    if (!this.#isFirstViewed) freeChunk(chunk);
     this.#isFirstViewed = false;
     this.#at = 0;
   }
 }
 
-function frameOf(bytes: Uint8Array, ownsBuffer: boolean, lender?: BufferPool): Frame {
-  return { bytes, ownsBuffer, lender, isHeld: false, isDone: false };
+function frameOf(bytes: Lease): Frame {
+  return { bytes, isDone: false };
 }
 
 /** Whether [from, to) covers the whole chunk and its underlying buffer. */

@@ -20,6 +20,8 @@
 
 import { assert } from "../../../../protocol/src/base/assert.ts";
 import type { BufferPool } from "../../../../protocol/src/base/buffer-pool.ts";
+import type { Lease } from "../../../base/lease.ts";
+import { release } from "../../../base/lease.ts";
 import type { SocketCommand } from "../../../runtime/actor.ts";
 import type { SocketAddress } from "../../../runtime/ports.ts";
 import type { Principal } from "../../../security/principal.ts";
@@ -50,7 +52,7 @@ export type ConnectionFacts = {
 export type ConnectionOwner = {
   readonly pool: Admission;
   /** Provides buffers for frames that span chunks. */
-  readonly lender: BufferPool;
+  readonly frameBuffers: BufferPool;
   readonly bounds: ConnectionBounds;
   /** Tracks unsent response bytes across all connections of the worker. */
   readonly memory: Pick<ResponseMemory, "count" | "isFilling" | "isFull" | "wait" | "stopWaiting">;
@@ -133,7 +135,7 @@ export class KafkaChannel {
     this.#lastActiveMs = nowMs;
     this.login = login;
     const { frameBytesMax } = login?.settings ?? owner.bounds;
-    this.#splitter = new FrameSplitter(frameBytesMax, owner.lender);
+    this.#splitter = new FrameSplitter(frameBytesMax, owner.frameBuffers);
   }
 
   get clientSoftware(): string | undefined {
@@ -255,12 +257,18 @@ export class KafkaChannel {
 
   // ------------------------------------------------------------ responses
 
-  answer(request: PendingRequest, answer: EncodedResponse, nowMs: number): void {
+  /** Takes over the leases that `answer` borrows from. */
+  answer(
+    request: PendingRequest,
+    answer: EncodedResponse,
+    nowMs: number,
+    leases?: readonly Lease[],
+  ): void {
     this.#runningRequests -= 1;
     if (request.isBulky) this.#bulkyRequests -= 1;
     if (this.#state === "open" || this.#state === "draining") {
       this.#lastActiveMs = nowMs;
-      this.#queue.fill(request.slot, answer);
+      this.#queue.fill(request.slot, answer, leases);
       this.#send();
       this.#countUnsent();
       if (request.isBulky) {
@@ -277,30 +285,39 @@ export class KafkaChannel {
   releaseFrame(frame: Frame, frameBytes = frame.bytes.length): void {
     if (frame.isDone) return;
     frame.isDone = true;
-    if (!frame.isHeld) frame.lender?.giveBack(frame.bytes.buffer as ArrayBuffer);
-    this.#owner.pool.giveBack(frameBytes);
+    release(frame.bytes);
+    this.#owner.pool.free(frameBytes);
   }
 
   /** Sends all responses that are ready, in a single write. */
   #send(): void {
     let chunks: readonly Uint8Array[] | undefined;
-    for (let answer = this.#queue.take(); answer !== undefined; answer = this.#queue.take()) {
+    let leases: readonly Lease[] | undefined;
+    for (let slot = this.#queue.take(); slot !== undefined; slot = this.#queue.take()) {
+      const answer = slot.answer!;
       if (answer === "close") {
-        if (chunks !== undefined) this.#write(chunks);
+        if (chunks !== undefined) this.#write(chunks, leases);
         return this.end();
       }
       if (answer === "nothing") continue;
       chunks = chunks === undefined ? answer : [...chunks, ...answer];
+      leases = leases === undefined ? slot.leases : leases.concat(slot.leases ?? []);
     }
-    if (chunks !== undefined) this.#write(chunks);
+    if (chunks !== undefined) this.#write(chunks, leases);
     if (this.#state === "draining" && this.#queue.length === 0) this.end();
   }
 
-  #write(chunks: readonly Uint8Array[]): void {
+  #write(chunks: readonly Uint8Array[], leases: readonly Lease[] | undefined): void {
     const bytes = this.#owner.memory.isFilling ? lengthOf(chunks) : 0;
     const reportBuffered = bytes >= LARGE_ANSWER_BYTES;
     if (reportBuffered) this.#unconfirmedBytes += bytes;
-    this.#owner.socket({ do: "write", connectionId: this.facts.id, chunks, reportBuffered });
+    this.#owner.socket({
+      do: "write",
+      connectionId: this.facts.id,
+      chunks,
+      leases,
+      reportBuffered,
+    });
   }
 
   #countUnsent(): void {
@@ -360,7 +377,7 @@ export class KafkaChannel {
 
   #admit(): boolean {
     const bytes = this.#splitter.frameLength;
-    const admitted = this.#owner.pool.take(this.facts.id, bytes, () => {
+    const admitted = this.#owner.pool.reserve(this.facts.id, bytes, () => {
       this.#waitsForAdmission = false;
       this.#admittedBytes = bytes;
       this.#splitter.admit();
@@ -420,8 +437,7 @@ export class KafkaChannel {
 
   /** Releases the memory of a request that will never be dispatched. */
   #stopReading(): void {
-    const waiting = this.#waitingFrame;
-    waiting?.lender?.giveBack(waiting.bytes.buffer as ArrayBuffer);
+    if (this.#waitingFrame !== undefined) release(this.#waitingFrame.bytes);
     this.#waitingFrame = undefined;
     this.#splitter.stop();
     const bytes = this.#admittedBytes;
@@ -429,7 +445,7 @@ export class KafkaChannel {
     if (this.#waitsForAdmission) this.#owner.pool.stopWaiting(this.facts.id);
     this.#waitsForAdmission = false;
     this.#owner.memory.stopWaiting(this.facts.id);
-    if (bytes > 0) this.#owner.pool.giveBack(bytes);
+    if (bytes > 0) this.#owner.pool.free(bytes);
   }
 
   // ------------------------------------------------------------ closing
@@ -480,7 +496,11 @@ function lengthOf(chunks: readonly Uint8Array[]): number {
  */
 export type EncodedResponse = readonly Uint8Array[] | "nothing" | "close";
 
-type Slot = { answer: EncodedResponse | undefined; bytes: number };
+type Slot = {
+  answer: EncodedResponse | undefined;
+  leases: readonly Lease[] | undefined;
+  bytes: number;
+};
 
 /**
  * Keeps responses in request order, which Kafka clients rely on. Each request opens a slot when
@@ -505,25 +525,26 @@ class ResponseQueue {
   }
 
   open(): Slot {
-    const slot: Slot = { answer: undefined, bytes: 0 };
+    const slot: Slot = { answer: undefined, leases: undefined, bytes: 0 };
     this.#slots.push(slot);
     return slot;
   }
 
-  fill(slot: Slot, answer: EncodedResponse): void {
+  fill(slot: Slot, answer: EncodedResponse, leases: readonly Lease[] | undefined): void {
     assert(slot.answer === undefined, "a request was answered twice");
     slot.answer = answer;
+    slot.leases = leases;
     if (typeof answer === "string") return;
     for (const chunk of answer) slot.bytes += chunk.length;
     this.#heldBytes += slot.bytes;
   }
 
-  /** Removes and returns the first response, if it's ready. */
-  take(): EncodedResponse | undefined {
+  /** Removes and returns the first slot, if its response is ready. */
+  take(): Slot | undefined {
     const slot = this.#slots[0];
     if (slot?.answer === undefined) return undefined;
     this.#heldBytes -= slot.bytes;
     this.#slots.shift();
-    return slot.answer;
+    return slot;
   }
 }

@@ -5,9 +5,10 @@ import type { Outcome } from "../../../../protocol/src/base/outcome.ts";
 import { ErrorCode } from "../../../../protocol/src/kafka/error-codes.ts";
 import type { FetchRequest } from "../../../../protocol/src/kafka/messages/01-fetch.ts";
 import { batchSizeOf, nextOffsetOf } from "../../../../protocol/src/kafka/record-batch.ts";
+import { noBytes } from "../../../base/lease.ts";
 import type { TopicState } from "../../../metadata/image.ts";
 import type { Effect, Routine, Signal } from "../../../runtime/routine.ts";
-import { adopt, askAll, askEffect, fire, newSignal, waitFor } from "../../../runtime/routine.ts";
+import { askAll, askEffect, fire, newSignal, waitFor } from "../../../runtime/routine.ts";
 import type { FetchReply } from "../../partition/messages.ts";
 import { findPartition, READ_COMMITTED, topicOf } from "../ask-partition.ts";
 import type { ResponseMemory } from "../connection/memory.ts";
@@ -68,10 +69,10 @@ export class FetchReader {
     this.#set.follow(image.lastOffset);
     watches.renew(this.#set, nowMs);
     const usable = Math.min(this.#bytesWanted, this.#set.bytesDue);
-    const granted = yield* budget.take(usable);
+    const granted = yield* budget.reserve(usable);
     this.#bytesMax = granted < usable ? granted : this.#bytesWanted;
     yield* this.#readDue(granted);
-    budget.giveBack(granted);
+    budget.free(granted);
   }
 
   /** Skips partitions whose watch shows that there's nothing new. */
@@ -264,8 +265,6 @@ const invisibleErrors: ReadonlySet<ErrorCode> = new Set([
 
 // ------------------------------------------------------------ byte limits
 
-export const noRecords = new Uint8Array(0);
-
 /**
  * The reply for a partition that can't be read (`FetchResponse.partitionResponse`). Kafka's aborted
  * transactions are an empty list if it failed before reaching the log, and null otherwise.
@@ -279,7 +278,7 @@ export function failedRead(
     highWatermark: -1,
     lastStableOffset: -1,
     logStartOffset: -1,
-    records: noRecords,
+    records: noBytes,
     divergingEpoch: null,
     abortedTransactions,
   };
@@ -321,7 +320,6 @@ function* readInRounds(
         ]);
         reply = replyOf(again!);
       }
-      if (reply.hasMoved === true) yield* adopt(reply.records);
       replies.push(applyLimit(left, reply));
     }
   }
@@ -377,7 +375,7 @@ function fetchableEndOf(reply: FetchReply, readCommitted: boolean): number {
 function applyLimit(left: Remaining, reply: FetchReply): FetchReply {
   const bytes = reply.records.length;
   if (bytes === 0) return reply;
-  if (left.foundRecords && bytes > left.bytes) return { ...reply, records: noRecords };
+  if (left.foundRecords && bytes > left.bytes) return { ...reply, records: noBytes };
   left.foundRecords = true;
   left.bytes = Math.max(0, left.bytes - bytes);
   return reply;
@@ -427,35 +425,35 @@ export class FetchBudget {
     return this.#granted;
   }
 
-  /** Grants at most `wanted` bytes. Call `giveBack` when the read is done. */
-  *take(wanted: number): Routine<number> {
-    const isShort = this.#granted > 0 && this.#free < Math.min(wanted, ENOUGH_BYTES);
+  /** Grants at most `wanted` bytes. Call `free` when the read is done. */
+  *reserve(wanted: number): Routine<number> {
+    const isShort = this.#granted > 0 && this.#available < Math.min(wanted, ENOUGH_BYTES);
     if (isShort || this.#waiting.size > 0) {
       const turn = newSignal();
       this.#waiting.add(turn);
       yield* waitFor(turn, WAIT_MS);
       this.#waiting.delete(turn);
     }
-    const bytes = Math.min(wanted, Math.max(FETCH_BUDGET_LEAST, this.#free));
+    const bytes = Math.min(wanted, Math.max(FETCH_BUDGET_LEAST, this.#available));
     this.#granted += bytes;
     this.#callNext();
     return bytes;
   }
 
-  giveBack(bytes: number): void {
+  free(bytes: number): void {
     this.#granted -= bytes;
     this.#callNext();
   }
 
   /** Offers only half of the free memory, which leaves some for concurrent fetches. */
-  get #free(): number {
+  get #available(): number {
     const { bytesMax, unsentBytes } = this.#memory;
     return Math.floor((bytesMax - unsentBytes - this.#granted) / 2);
   }
 
   #callNext(): void {
     const [next] = this.#waiting;
-    if (next === undefined || (this.#granted > 0 && this.#free < ENOUGH_BYTES)) return;
+    if (next === undefined || (this.#granted > 0 && this.#available < ENOUGH_BYTES)) return;
     this.#waiting.delete(next);
     fire(next);
   }

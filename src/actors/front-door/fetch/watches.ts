@@ -4,6 +4,7 @@
 // due when their partitions report new data, and wakes the set's `ParkedFetch` in the `Purgatory`.
 
 import { ErrorCode } from "../../../../protocol/src/kafka/error-codes.ts";
+import { noBytes } from "../../../base/lease.ts";
 import type { Linked } from "../../../base/linked-list.ts";
 import { LinkedList } from "../../../base/linked-list.ts";
 import { Slots } from "../../../base/slots.ts";
@@ -13,7 +14,6 @@ import { fire, newSignal } from "../../../runtime/routine.ts";
 import type { FetchReply, PartitionProtocol } from "../../partition/messages.ts";
 import { placePartition } from "../../partition/messages.ts";
 import type { FrontDoorProtocol } from "../messages.ts";
-import { noRecords } from "./reader.ts";
 
 /** A topic by name (before Fetch v13) or by id. */
 export type TopicKey = { readonly name: string | null; readonly topicId: string };
@@ -269,7 +269,7 @@ export class FetchWatches {
     const watch = this.#watches.get(keyOf(source!.ref.key, source!.readCommitted));
     if (fetchableEnd < 0 || watch?.notifiedEnd !== fetchableEnd || watch.answerAtEnd !== undefined)
       return;
-    watch.answerAtEnd = reply.records.length === 0 ? reply : { ...reply, records: noRecords };
+    watch.answerAtEnd = reply.records.length === 0 ? reply : { ...reply, records: noBytes };
   }
 
   /** Notifies the set when the partition has data beyond its `fetchableEnd`. */

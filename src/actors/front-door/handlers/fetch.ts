@@ -18,6 +18,7 @@
 
 import { ErrorCode } from "../../../../protocol/src/kafka/error-codes.ts";
 import { FetchRequest, FetchResponse } from "../../../../protocol/src/kafka/messages/01-fetch.ts";
+import type { Lease } from "../../../base/lease.ts";
 import type { Routine } from "../../../runtime/routine.ts";
 import { waitFor } from "../../../runtime/routine.ts";
 import { onCluster, onTopic } from "../../../security/authorizer.ts";
@@ -122,6 +123,7 @@ function respond(
   const { errorCode, sessionId, results } = conclusion;
   const leaders = new LeaderHints(context);
   const responses: TopicResponse[] = [];
+  const leases: Lease[] = [];
   let partitions: PartitionResponse[] = [];
   let before: FetchPartition["topic"] | undefined;
   let counted: string | undefined;
@@ -137,7 +139,9 @@ function respond(
       context.services.counters.fetched(counted, reply.records.length, reply.errorCode);
     }
     partitions.push(partitionResponse(context, partition, reply, leaders));
+    if (reply.records.length > 0) leases.push(reply.records);
   }
+  context.leases = leases;
   const { nodeEndpoints } = leaders;
   // Only set the tagged field if there are hints, since older versions lack it. Replicas already
   // know the addresses.

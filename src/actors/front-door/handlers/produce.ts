@@ -33,6 +33,8 @@ import {
   producerIdOf,
   recordCountOf,
 } from "../../../../protocol/src/kafka/record-batch.ts";
+import type { Lease } from "../../../base/lease.ts";
+import { release, share } from "../../../base/lease.ts";
 import type { Effect } from "../../../runtime/routine.ts";
 import { askAll, askEffect } from "../../../runtime/routine.ts";
 import { noNeed, onTransactionalId } from "../../../security/authorizer.ts";
@@ -100,14 +102,8 @@ export const produce = handler({
     const { leadership } = context.services;
     if (!leadership.isConfirmed) yield* leadership.awaitConfirmation();
     const split = splitByPartition(context, request);
-    if (
-      context.frame.ownsBuffer &&
-      context.services.out.workerCount > 1 &&
-      split.questions.length === 1
-    ) {
-      // The partition takes ownership of the buffer, and is responsible for reusing it.
-      context.services.out.giveAway(context.frame.bytes.buffer as ArrayBuffer);
-    }
+    // With the only lease on the frame, a batch moves to its partition's worker without a copy.
+    if (split.questions.length === 1) release(context.frame.bytes);
     const { traced } = context;
     const askedMs = traced === undefined ? 0 : context.nowMs;
     const given = yield* askAll<ProduceReply>(split.questions);
@@ -116,8 +112,6 @@ export const produce = handler({
     if (traced !== undefined) traced.facts = factsOf(split.asked, answers, context.nowMs - askedMs);
     for (const [at, { responses, place, index, topic, records, bytes }] of split.asked.entries()) {
       const answer = answers[at]!;
-      // Without a reply, the batch may still be queued for writing, so its buffer can't be reused.
-      if (!answer.ok || answer.value.isBeingSent === true) context.frame.isHeld = true;
       responses[place] = partitionResponse(index, answer);
       const errorCode = answer.ok ? answer.value.errorCode : errorOfFault(answer);
       context.services.counters.produced(topic, records, bytes, errorCode);
@@ -211,7 +205,7 @@ function splitByPartition(context: RequestContext, request: ProduceRequest): Spl
         responses.push(refused(index, refusal ?? invalidRecord("there are no records")));
         continue;
       }
-      const plain = argsFor(records, acks, apiVersion, transaction);
+      const plain = argsFor(share(context.frame.bytes, records), acks, apiVersion, transaction);
       const args = context.traced === undefined ? plain : { ...plain, isTraced: true as const };
       split.questions.push(askEffect(services.refs.of(topic, index), "produce", args, timeoutMs));
       split.asked.push({
@@ -229,7 +223,7 @@ function splitByPartition(context: RequestContext, request: ProduceRequest): Spl
 }
 
 function argsFor(
-  batch: Uint8Array,
+  batch: Lease,
   acks: number,
   produceVersion: number,
   transaction: TransactionOfBatch | Refusal | undefined,

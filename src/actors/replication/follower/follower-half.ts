@@ -9,6 +9,7 @@ import { joined } from "../../../../protocol/src/base/bytes.ts";
 import { MinHeap } from "../../../../protocol/src/base/heap.ts";
 import type { Outcome } from "../../../../protocol/src/base/outcome.ts";
 import { describeError, ErrorCode } from "../../../../protocol/src/kafka/error-codes.ts";
+import { noBytes, release, share, unpooled } from "../../../base/lease.ts";
 import type { ActorRef, Environment } from "../../../runtime/actor.ts";
 import type { FollowerReply, PartitionProtocol } from "../../partition/messages.ts";
 import { partitionRef } from "../../partition/messages.ts";
@@ -32,7 +33,6 @@ type FollowerSettings = {
 const FIRST_BACKOFF_MS = 20;
 /** Normal elections and restarts finish within fewer retries. */
 const FAILURES_BEFORE_WARNING = 8;
-const noBatches = new Uint8Array(0);
 
 /** A partition that follows one leader in one epoch. */
 class Followed {
@@ -90,7 +90,7 @@ export class FollowerHalf {
   readonly #scheduler: SendScheduler;
   readonly #settings: FollowerSettings;
   readonly #sources: Sources<Followed>;
-  readonly #received: ReceivedMessages;
+  readonly #received = new ReceivedMessages();
   readonly #byKey = new Map<string, Followed>();
   readonly #byId = new Map<number, Followed>();
   readonly #bySub = new Map<number, Followed>();
@@ -111,7 +111,6 @@ export class FollowerHalf {
     this.#scheduler = scheduler;
     this.#settings = settings;
     this.#sources = new Sources(out, settings.nodeId);
-    this.#received = new ReceivedMessages(out);
   }
 
   // ------------------------------------------------------------ requests from partitions
@@ -246,9 +245,12 @@ export class FollowerHalf {
     const source = this.#sources.get(nodeId);
     switch (message[0]) {
       case "records": {
-        const received = this.#received.take(source, message[1]);
-        for (const item of message[1]) this.#receiveRecords(item, source, received);
-        return this.#received.release(received);
+        const received = this.#received.add(source, message[1]);
+        for (const item of message[1]) {
+          this.#receiveRecords(item, source, received);
+          release(item[5]);
+        }
+        return this.#received.finish(received);
       }
       case "marks":
         for (const item of message[1]) this.#receiveMarks(item);
@@ -290,14 +292,11 @@ export class FollowerHalf {
     }
     const problem = this.#checkRecords(followed, item);
     if (problem !== undefined) return this.#reject(followed, problem);
-    let batches = received;
-    if (bytesToCome > 0 || followed.pieces.length > 0) {
-      // Copy the piece, because it outlives the message's buffer.
-      followed.pieces.push(received.slice());
-      if (bytesToCome > 0) return;
-      batches = joined(followed.pieces);
-      followed.pieces = [];
-    }
+    const isPiece = bytesToCome > 0 || followed.pieces.length > 0;
+    // Copy the piece, because it outlives the message's buffer.
+    if (isPiece) followed.pieces.push(received.slice());
+    if (bytesToCome > 0) return;
+    const batches = isPiece ? unpooled(joined(followed.pieces.splice(0))) : share(received);
     followed.nextOffset = to;
     this.#replicate(followed, { from, batches, highWatermark, logStartOffset }, message);
   }
@@ -339,7 +338,7 @@ export class FollowerHalf {
     }
     // A new log start needs an acknowledgement, because DeleteRecords waits for every in-sync
     // replica.
-    const marks = { from, batches: noBatches, highWatermark, logStartOffset };
+    const marks = { from, batches: noBytes, highWatermark, logStartOffset };
     this.#replicate(followed, marks, NO_MESSAGE);
   }
 
@@ -352,7 +351,7 @@ export class FollowerHalf {
   ): void {
     const { id, sub, ref, leaderEpoch } = followed;
     followed.pendingCalls += 1;
-    this.#received.hold(message);
+    this.#received.start(message);
     const context = { id, sub, bytes: args.batches.length, message };
     // No timeout: the log end is unknown until the partition replies, however slow its disk is.
     const options = { timeoutMs: Infinity, context, into: "replicated" } as const;
@@ -361,7 +360,7 @@ export class FollowerHalf {
 
   onReplicated({ outcome, context }: ArgsOf<"replicated">): void {
     const { id, sub, bytes, message } = context;
-    this.#received.release(message, outcome.ok);
+    this.#received.finish(message);
     const followed = this.#byId.get(id);
     if (followed === undefined) return;
     followed.pendingCalls -= 1;

@@ -3,7 +3,6 @@
 // breaks.
 
 import { Slots } from "../../../base/slots.ts";
-import { recycle } from "../../../runtime/routine.ts";
 import type { ReplicatorOutbox } from "../events.ts";
 import type { KnownBroker } from "../messages.ts";
 import type { FollowerMessage, Limits, RecordsItem, Session } from "../wire.ts";
@@ -247,51 +246,40 @@ export class Sources<P extends Progress> {
 
 type ReceivedMessage = {
   readonly source: Source | undefined;
-  readonly records: Uint8Array;
   readonly bytes: number;
-  holders: number;
-  /** A write may still be reading the buffer, so it's left to the garbage collector. */
-  isLost: boolean;
+  unfinished: number;
 };
 
 /** The message id of a call without records. */
 export const NO_MESSAGE = -1;
 
 /**
- * Reference counts for `records` messages. All records of a message share one buffer, which is
- * recycled once the last partition has replied. Until then, its bytes are pending for the source.
+ * The `records` messages that are still being appended. All records of a message share one buffer,
+ * so all its bytes are pending for the source until the last partition has replied.
  */
 export class ReceivedMessages {
-  readonly #out: Pick<ReplicatorOutbox, "run">;
   readonly #messages = new Slots<ReceivedMessage>();
 
-  constructor(out: Pick<ReplicatorOutbox, "run">) {
-    this.#out = out;
-  }
-
-  /** Returns the message's id. The caller holds one reference. */
-  take(source: Source | undefined, items: readonly RecordsItem[]): number {
-    const [first] = items;
-    if (first === undefined) return NO_MESSAGE;
+  /** Returns the message's id. Call `finish` after passing its items on. */
+  add(source: Source | undefined, items: readonly RecordsItem[]): number {
+    if (items.length === 0) return NO_MESSAGE;
     const bytes = items.reduce((sum, item) => sum + item[5].length, 0);
     source?.addPendingBytes(bytes);
-    return this.#messages.put({ source, records: first[5], bytes, holders: 1, isLost: false });
+    return this.#messages.put({ source, bytes, unfinished: 1 });
   }
 
-  hold(message: number): void {
+  /** Counts a call to a partition. Call `finish` when it returns. */
+  start(message: number): void {
     const received = this.#messages.at(message);
-    if (received !== undefined) received.holders += 1;
+    if (received !== undefined) received.unfinished += 1;
   }
 
-  /** `isDone` is false if the holder never replied, and so may still use the buffer. */
-  release(message: number, isDone = true): void {
+  finish(message: number): void {
     const received = this.#messages.at(message);
     if (received === undefined) return;
-    received.holders -= 1;
-    received.isLost ||= !isDone;
-    if (received.holders > 0) return;
+    received.unfinished -= 1;
+    if (received.unfinished > 0) return;
     this.#messages.takeOut(message);
     received.source?.addPendingBytes(-received.bytes);
-    if (!received.isLost) this.#out.run(recycle(received.records));
   }
 }

@@ -15,10 +15,11 @@ import {
   leaderEpochOf,
   nextOffsetOf,
 } from "../../../../protocol/src/kafka/record-batch.ts";
+import type { Lease } from "../../../base/lease.ts";
+import { release, share } from "../../../base/lease.ts";
 import type { Linked } from "../../../base/linked-list.ts";
 import { LinkedList } from "../../../base/linked-list.ts";
 import type { ActorRef } from "../../../runtime/actor.ts";
-import { adopt, retain } from "../../../runtime/routine.ts";
 import type { PartitionProtocol, ReplicaFetchReply } from "../../partition/messages.ts";
 import { partitionRef, placePartition } from "../../partition/messages.ts";
 import type { ArgsOf, ReplicatorOutbox, SendScheduler } from "../events.ts";
@@ -408,18 +409,9 @@ export class Subscriptions {
       if (each.isRemoved) this.#byId.delete(each.id);
     }
     const active = readers.filter(({ isRemoved }) => !isRemoved);
-    if (outcome.ok) this.#hold(outcome.value, active.length);
     for (const each of active) this.#applyRead(each, outcome);
+    if (outcome.ok) release(outcome.value.records);
     for (const { link } of readers) this.readDue(link);
-  }
-
-  /**
-   * Takes one reference per follower, because the bulk lane releases the buffer after each send.
-   */
-  #hold({ records, hasMoved }: ReplicaFetchReply, times: number): void {
-    if (records.length === 0) return;
-    if (hasMoved === true) this.#out.run(adopt(records));
-    for (let time = 1; time < times; time++) this.#out.run(retain(records));
   }
 
   #applyRead(subscription: Subscription, outcome: Outcome<ReplicaFetchReply>): void {
@@ -442,7 +434,7 @@ export class Subscriptions {
     }
     updateOffsets(partition, reply);
     if (!subscription.isConfirmed) this.#confirm(subscription);
-    if (reply.records.length > 0) this.#enqueue(subscription, reply.records);
+    if (reply.records.length > 0) this.#enqueue(subscription, share(reply.records));
     this.#schedule(subscription);
   }
 
@@ -459,7 +451,7 @@ export class Subscriptions {
 
   // ------------------------------------------------------------ sending
 
-  #enqueue(subscription: Subscription, records: Uint8Array): void {
+  #enqueue(subscription: Subscription, records: Lease): void {
     const { link, sub, nextOffset: from, partition } = subscription;
     const { highWatermark, logStartOffset } = partition;
     const { endOffset: to, lastEpoch } = endOfBatches(records);
@@ -502,7 +494,16 @@ export class Subscriptions {
   }
 
   #send({ nodeId, workerIndex }: FollowerLink, message: LeaderMessage): void {
-    this.#out.peer({ do: "send", lane: "bulk", nodeId, workerIndex, channel: CHANNEL, message });
+    const leases = message[0] === "records" ? message[1].map((item) => item[5]) : undefined;
+    this.#out.peer({
+      do: "send",
+      lane: "bulk",
+      nodeId,
+      workerIndex,
+      channel: CHANNEL,
+      message,
+      leases,
+    });
   }
 
   // ------------------------------------------------------------ ending

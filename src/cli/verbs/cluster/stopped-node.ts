@@ -58,8 +58,8 @@ async function answer(disk: Disk, effect: Effect): Promise<Outcome<unknown>> {
     return success(await Promise.all(effect.effects.map((each) => answer(disk, each))));
   }
   if (effect.effect !== "disk") {
-    // These hints can be ignored: buffers are garbage collected, and no other routine is waiting.
-    const isHint = ["recycle", "retain", "giveWay", "sleep"].includes(effect.effect);
+    // These hints can be ignored: no other routine is waiting.
+    const isHint = ["giveWay", "sleep"].includes(effect.effect);
     assert(isHint, "a routine on a stopped node uses only the disk");
     return success(null);
   }

@@ -13,7 +13,7 @@ describe("admission pools", () => {
     const pools = new AdmissionPools(4_000 * KIB);
     const admitted: number[] = [];
     const take = (id: number, bytes: number): boolean =>
-      pools.take(id, bytes, () => admitted.push(id));
+      pools.reserve(id, bytes, () => admitted.push(id));
     assert.equal(take(1, 3_000 * KIB), true);
     assert.equal(take(2, 100 * KIB), false);
     for (let id = 10; id < 21; id++) assert.equal(take(id, 64 * KIB), true);
@@ -23,9 +23,9 @@ describe("admission pools", () => {
     pools.stopWaiting(110);
     assert.equal(pools.waiting, 2);
     assert.equal(pools.bytes, 3_952 * KIB);
-    pools.giveBack(64 * KIB);
+    pools.free(64 * KIB);
     assert.deepEqual(admitted, [30]);
-    pools.giveBack(3_000 * KIB);
+    pools.free(3_000 * KIB);
     assert.deepEqual(admitted, [30, 2]);
     pools.stopWaiting(2);
     assert.equal(pools.waiting, 0);
@@ -37,13 +37,13 @@ describe("admission pool", () => {
     const pool = new AdmissionPool(100);
     const admitted: number[] = [];
     const take = (id: number, bytes: number): boolean =>
-      pool.take(id, bytes, () => admitted.push(id));
+      pool.reserve(id, bytes, () => admitted.push(id));
     assert.equal(take(1, 60), true);
     assert.equal(take(2, 60), false);
     // This frame would fit, but an earlier one is waiting.
     assert.equal(take(3, 10), false);
     assert.equal(pool.waiting, 2);
-    pool.giveBack(60);
+    pool.free(60);
     assert.deepEqual(admitted, [2, 3]);
     assert.equal(pool.bytes, 70);
   });
@@ -52,29 +52,29 @@ describe("admission pool", () => {
     const pool = new AdmissionPool(100);
     const admitted: number[] = [];
     assert.equal(
-      pool.take(1, 1, () => {}),
+      pool.reserve(1, 1, () => {}),
       true,
     );
     assert.equal(
-      pool.take(2, 500, () => admitted.push(2)),
+      pool.reserve(2, 500, () => admitted.push(2)),
       false,
     );
     assert.equal(
-      pool.take(3, 1, () => admitted.push(3)),
+      pool.reserve(3, 1, () => admitted.push(3)),
       false,
     );
-    pool.giveBack(1);
+    pool.free(1);
     assert.deepEqual(admitted, [2]);
-    pool.giveBack(500);
+    pool.free(500);
     assert.deepEqual(admitted, [2, 3]);
   });
 
   test("admits the next frame when a connection stops waiting", () => {
     const pool = new AdmissionPool(100);
     const admitted: number[] = [];
-    pool.take(1, 50, () => {});
-    pool.take(2, 80, () => admitted.push(2));
-    pool.take(3, 50, () => admitted.push(3));
+    pool.reserve(1, 50, () => {});
+    pool.reserve(2, 80, () => admitted.push(2));
+    pool.reserve(3, 50, () => admitted.push(3));
     pool.stopWaiting(2);
     assert.deepEqual(admitted, [3]);
     pool.stopWaiting(2);
@@ -99,10 +99,10 @@ describe("admission pool", () => {
               assert.ok(total <= 100 || held.length === 1);
               assert.equal(pool.bytes, total);
             };
-            if (pool.take(id, bytes, taken)) taken();
-            if (release && held.length > 0) pool.giveBack(held.shift()!);
+            if (pool.reserve(id, bytes, taken)) taken();
+            if (release && held.length > 0) pool.free(held.shift()!);
           });
-          while (held.length > 0) pool.giveBack(held.shift()!);
+          while (held.length > 0) pool.free(held.shift()!);
           assert.deepEqual(admitted, asked);
           assert.equal(pool.waiting, 0);
         },

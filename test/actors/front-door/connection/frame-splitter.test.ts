@@ -2,6 +2,7 @@ import { strict as assert } from "node:assert";
 import { describe, test } from "node:test";
 import fc from "fast-check";
 import { BufferPool } from "../../../../protocol/src/base/buffer-pool.ts";
+import { isLease, release } from "../../../../src/base/lease.ts";
 import type { Frame } from "../../../../src/actors/front-door/connection/frame-splitter.ts";
 import { FrameSplitter } from "../../../../src/actors/front-door/connection/frame-splitter.ts";
 
@@ -60,7 +61,8 @@ describe("frame splitter", () => {
         (bodies, places) => {
           const splitter = newSplitter(1000);
           const frames: Frame[] = [];
-          for (const chunk of cut(framed(bodies), places)) {
+          const chunks = cut(framed(bodies), places);
+          for (const chunk of chunks) {
             splitter.push(chunk);
             frames.push(...readAll(splitter));
           }
@@ -69,13 +71,14 @@ describe("frame splitter", () => {
             bodies.map((body) => [...body]),
           );
           assert.equal(splitter.isInsideFrame, false);
-          for (const { bytes, ownsBuffer, lender } of frames) {
-            // An owned buffer holds only the frame and possibly its length. A pooled one can be
+          const owned = frames.filter(({ bytes }) => isLease(bytes));
+          for (const { bytes } of owned) {
+            // A leased chunk holds only the frame and possibly its length. A pooled buffer can be
             // larger.
             const others = bytes.buffer.byteLength - bytes.length;
-            if (ownsBuffer && lender === undefined) assert.ok(others === 0 || others === 4);
+            const isChunk = chunks.some(({ buffer }) => buffer === bytes.buffer);
+            if (isChunk) assert.ok(others === 0 || others === 4);
           }
-          const owned = frames.filter(({ ownsBuffer }) => ownsBuffer);
           assert.equal(new Set(owned.map(({ bytes }) => bytes.buffer)).size, owned.length);
         },
       ),
@@ -88,17 +91,17 @@ describe("frame splitter", () => {
     splitter.push(chunk);
     const [inside] = readAll(splitter);
     assert.equal(inside!.bytes.buffer, chunk.buffer);
-    assert.equal(inside!.ownsBuffer, false);
+    assert.equal(isLease(inside!.bytes), false);
 
     const alone = framed([new Uint8Array(10).fill(1)]);
     splitter.push(alone);
     const [only] = readAll(splitter);
     assert.equal(only!.bytes.buffer, alone.buffer);
-    assert.equal(only!.ownsBuffer, true);
+    assert.equal(isLease(only!.bytes), true);
 
     for (const part of cut(framed([new Uint8Array(10).fill(2)]), [7])) splitter.push(part);
     const [spanning] = readAll(splitter);
-    assert.equal(spanning!.ownsBuffer, true);
+    assert.equal(isLease(spanning!.bytes), true);
     assert.deepEqual(spanning!.bytes, new Uint8Array(10).fill(2));
   });
 
@@ -159,9 +162,9 @@ describe("frame splitter", () => {
   });
 
   test("assembles a large frame from pieces in its own buffer", () => {
-    const lender = new BufferPool(2 ** 26);
+    const pool = new BufferPool(2 ** 26);
     const body = new Uint8Array(17 * 2 ** 20).map((_, at) => at % 251);
-    const splitter = new FrameSplitter(2 ** 26, lender);
+    const splitter = new FrameSplitter(2 ** 26, pool);
     const frames: Frame[] = [];
     for (const chunk of cut(framed([body]), [5, 65_540, 65_541, 2 ** 20, 2 ** 24 + 4])) {
       splitter.push(chunk);
@@ -169,21 +172,21 @@ describe("frame splitter", () => {
     }
     assert.equal(frames.length, 1);
     assert.ok(Buffer.from(body.buffer).equals(frames[0]!.bytes));
-    assert.ok(lender.keptBytes > 0, "the smaller buffers weren't returned to the pool");
+    assert.ok(pool.keptBytes > 0, "the smaller buffers weren't returned to the pool");
   });
 
   test("reuses a large frame's buffer for the next one", () => {
-    const lender = new BufferPool(2 ** 26);
-    const splitter = new FrameSplitter(2 ** 26, lender);
+    const pool = new BufferPool(2 ** 26);
+    const splitter = new FrameSplitter(2 ** 26, pool);
     const buffers = [20, 18].map((size) => {
       for (const chunk of cut(framed([new Uint8Array(size * 2 ** 20)]), [70_000])) {
         splitter.push(chunk);
         if (splitter.next() === "admit") splitter.admit();
         splitter.next();
       }
-      const { buffer } = splitter.takeFrame().bytes;
-      lender.giveBack(buffer as ArrayBuffer);
-      return buffer;
+      const { bytes } = splitter.takeFrame();
+      release(bytes);
+      return bytes.buffer;
     });
     assert.equal(buffers[0], buffers[1]);
   });

@@ -23,7 +23,7 @@ function frame(name: number, length = 1): Uint8Array {
 
 class TestOwner implements ConnectionOwner {
   readonly pool: AdmissionPool;
-  readonly lender = new BufferPool(0);
+  readonly frameBuffers = new BufferPool(0);
   readonly bounds: ConnectionBounds;
   readonly commands: string[] = [];
   readonly requests = new Map<number, PendingRequest>();
@@ -261,11 +261,11 @@ describe("connection", () => {
 
   test("pauses the socket while the pool is full", () => {
     const owner = new TestOwner({}, 10);
-    owner.pool.take(99, 10, () => {});
+    owner.pool.reserve(99, 10, () => {});
     owner.receive(1, 2);
     assert.deepEqual(owner.running, []);
     assert.deepEqual(owner.take(), ["pause"]);
-    owner.pool.giveBack(10);
+    owner.pool.free(10);
     assert.deepEqual(owner.running, [1, 2]);
     assert.deepEqual(owner.take(), ["resume"]);
     assert.equal(owner.pool.bytes, 2);
@@ -283,7 +283,7 @@ describe("connection", () => {
     assert.deepEqual(owner.take(), []);
 
     const waiting = new TestOwner({}, 10);
-    waiting.pool.take(99, 10, () => {});
+    waiting.pool.reserve(99, 10, () => {});
     waiting.receive(1);
     waiting.connection.closed();
     assert.equal(waiting.pool.waiting, 0);

@@ -7,13 +7,13 @@ const MIB = 1024 * 1024;
 
 /** A fetch that has requested its budget, and is either waiting or has been granted bytes. */
 class PendingGrant {
-  readonly #routine: ReturnType<FetchBudget["take"]>;
+  readonly #routine: ReturnType<FetchBudget["reserve"]>;
   signal: Signal | undefined;
   waitMs = 0;
   bytes = -1;
 
   constructor(budget: FetchBudget, wanted: number) {
-    this.#routine = budget.take(wanted);
+    this.#routine = budget.reserve(wanted);
     this.resume(undefined);
   }
 
@@ -51,7 +51,7 @@ describe("fetch budget", () => {
     for (let i = 0; i < 7; i++) assert.ok(new PendingGrant(budget, 6 * MIB).bytes >= MIB);
     const [first, second] = [new PendingGrant(budget, 6 * MIB), new PendingGrant(budget, 6 * MIB)];
     assert.deepEqual([first.bytes, second.bytes], [-1, -1]);
-    budget.giveBack(6 * MIB);
+    budget.free(6 * MIB);
     assert.deepEqual([first.isCalled, second.isCalled], [true, false]);
     assert.ok(first.resume({ ok: true, value: true }).bytes >= MIB);
     assert.ok(second.isCalled, "there was enough for both");
@@ -68,7 +68,7 @@ describe("fetch budget", () => {
     // The wait times out.
     assert.equal(next.resume({ ok: true, value: false }).bytes, FETCH_BUDGET_LEAST);
     const last = new PendingGrant(budget, 6 * MIB);
-    for (const { bytes } of [only, next]) budget.giveBack(bytes);
+    for (const { bytes } of [only, next]) budget.free(bytes);
     assert.ok(last.isCalled, "no reads are left to wait for");
     memory.unsentBytes = 0;
     assert.equal(last.resume({ ok: true, value: true }).bytes, 6 * MIB);
