@@ -60,9 +60,9 @@ describe("broker settings", () => {
 
   test("accept Kafka's sample server.properties", () => {
     const kafka = settings(kafkasOwnFile);
-    const told = { host: "localhost", port: 9092 };
+    const clientAddress = { host: "localhost", port: 9092 };
     assert.deepEqual(kafka.listeners, [
-      { name: "PLAINTEXT", host: "::", port: 9092, advertised: told },
+      { name: "PLAINTEXT", host: "::", port: 9092, advertised: clientAddress },
     ]);
     assert.equal(kafka.logDirectory, "/tmp/kraft-combined-logs");
     assert.equal(kafka.metadataLogDirectory, "/tmp/kraft-combined-logs");

@@ -82,15 +82,15 @@ for (const [file, what] of [
       test(name, () => {
         for (const row of rows.filter((each) => each.name === name)) {
           const verdict = verdictOf(row);
-          const told = `${row.level} ${name}=${row.value}: ${verdict}; Kafka: ${row.verdict}`;
+          const label = `${row.level} ${name}=${row.value}: ${verdict}; Kafka: ${row.verdict}`;
           const [isTaken, kafkaTakes] = [verdict === "ok", row.verdict === "ok"];
           if (isTaken !== kafkaTakes) {
-            assert.ok(isExcepted(isTaken ? broader : stricter, row), told);
+            assert.ok(isExcepted(isTaken ? broader : stricter, row), label);
           } else if (!isTaken && file === "changes.tsv" && !ownWords.test(name)) {
             // If there are two errors, either may come first.
             const scope = /^Cannot update these configs at default cluster level/;
             const isSame = reasonOf(name, verdict).startsWith(row.verdict);
-            assert.ok(isSame || scope.test(verdict), told);
+            assert.ok(isSame || scope.test(verdict), label);
           }
         }
       });
@@ -110,9 +110,9 @@ describe("related settings are validated the same way as in Kafka:", () => {
     test(pairs, () => {
       const chosen = Object.fromEntries(pairs.split(" ").map((pair) => pair.split(/=(.*)/s)));
       const resolved = resolveBrokerSettings({ ...usual, ...chosen });
-      const told = JSON.stringify(resolved).slice(0, 300);
+      const label = JSON.stringify(resolved).slice(0, 300);
       const isOurs = /dedupe\.buffer|by zero/.test(verdict) || isStricter(chosen);
-      if (!isOurs) assert.equal("settings" in resolved, verdict === "ok", `${verdict}: ${told}`);
+      if (!isOurs) assert.equal("settings" in resolved, verdict === "ok", `${verdict}: ${label}`);
     });
   }
 });

@@ -14,8 +14,8 @@ function resolved(properties: Record<string, string>) {
   const outcome = resolveBrokerSettings(properties);
   assert.ok("settings" in outcome, JSON.stringify(outcome));
   const listeners = outcome.settings.listeners.map(({ name, host, port, advertised }) => {
-    const told = advertised === null ? "nothing" : `${advertised.host}:${advertised.port}`;
-    return `${name} ${host}:${port} ${told}`;
+    const address = advertised === null ? "nothing" : `${advertised.host}:${advertised.port}`;
+    return `${name} ${host}:${port} ${address}`;
   });
   return { listeners, warnings: outcome.warnings };
 }

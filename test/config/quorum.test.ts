@@ -215,9 +215,9 @@ describe("controller.quorum.bootstrap.servers", () => {
     const joining = { ...servers, "controller.quorum.auto.join.enable": "true", listeners };
     assert.deepEqual(quorumOf(joining).advertised, ofThisMachine);
     const advertised = "PLAINTEXT://10.0.0.4:9092,CONTROLLER://10.0.0.4:19093";
-    const told = quorumOf({ ...joining, "advertised.listeners": advertised });
-    assert.deepEqual(told.advertised, { host: "10.0.0.4", port: 19093 });
-    assert.deepEqual(told.listen, { host: "::", port: 9093 });
+    const withAddress = quorumOf({ ...joining, "advertised.listeners": advertised });
+    assert.deepEqual(withAddress.advertised, { host: "10.0.0.4", port: 19093 });
+    assert.deepEqual(withAddress.listen, { host: "::", port: 9093 });
   });
 
   test("are rejected with one clear message if they're invalid", () => {

@@ -178,9 +178,9 @@ export function peersContract(
       const server = { ...optionsOf(1).hello };
       isSaid(control.hello, { ...server, lane: small });
       isSaid(bulk.hello, { ...server, lane: large });
-      const heard = bench.accepted.toSorted((a) => (a.hello!.lane === small ? -1 : 1));
-      isSaid(heard[0]!.hello, { ...optionsOf(2).hello, lane: small });
-      isSaid(heard[1]!.hello, { ...optionsOf(2).hello, lane: large });
+      const inLaneOrder = bench.accepted.toSorted((a) => (a.hello!.lane === small ? -1 : 1));
+      isSaid(inLaneOrder[0]!.hello, { ...optionsOf(2).hello, lane: small });
+      isSaid(inLaneOrder[1]!.hello, { ...optionsOf(2).hello, lane: large });
     });
 
     test("refuses a node from another cluster, with the reason", async (bench) => {

@@ -112,12 +112,12 @@ describe("simulated peers", () => {
         messageBytesMax: 100,
       };
       let port = 0;
-      let heard = 0;
+      let received = 0;
       const closings: boolean[] = [];
       server.listen({ host: "server", port: 0 }, options, {
         listening: (address) => (port = address.port),
         failed: () => assert.fail(),
-        accepted: () => ({ message: () => (heard += 1), drained: () => {}, closed: () => {} }),
+        accepted: () => ({ message: () => (received += 1), drained: () => {}, closed: () => {} }),
       });
       scheduler.runFor(10);
       client.connect({ host: "server", port }, "snapshot", options, {
@@ -128,11 +128,11 @@ describe("simulated peers", () => {
         drained: () => {},
         closed: ({ ok }) => closings.push(ok),
       });
-      scheduler.runUntil(() => heard >= 10, 1_000);
+      scheduler.runUntil(() => received >= 10, 1_000);
       serverLife.end();
       scheduler.runFor(1_000);
       assert.deepEqual(closings, [false]);
-      assert.ok(heard < 50);
+      assert.ok(received < 50);
     }
   });
 
@@ -142,25 +142,25 @@ describe("simulated peers", () => {
       hello: { clusterId: "c", nodeId: 1, directoryId: null, workerIndex: 0 },
       messageBytesMax: 100,
     };
-    const heard: string[] = [];
+    const received: string[] = [];
     const deaf = { message: () => {}, drained: () => {} };
     server.listen({ host: "server", port: 1 }, options, {
       listening: () => {},
       failed: () => assert.fail(),
       accepted: () => {
-        heard.push("let in");
-        return { ...deaf, closed: ({ ok }) => heard.push(ok ? "closed" : "broken") };
+        received.push("let in");
+        return { ...deaf, closed: ({ ok }) => received.push(ok ? "closed" : "broken") };
       },
     });
     network.cut("client", "server");
     client.connect({ host: "server", port: 1 }, "control", options, {
       ...deaf,
       opened: () => assert.fail(),
-      closed: () => heard.push("given up"),
+      closed: () => received.push("given up"),
     });
     scheduler.runFor(20_000);
     network.mendAll();
     scheduler.runFor(1_000);
-    assert.deepEqual(heard, ["given up", "let in", "broken"]);
+    assert.deepEqual(received, ["given up", "let in", "broken"]);
   });
 });

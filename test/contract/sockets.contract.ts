@@ -40,7 +40,7 @@ class End implements ConnectionEvents {
   receivedBytes = 0;
   drains = 0;
   readonly closings: Outcome<null>[] = [];
-  heardAfterClose = 0;
+  eventsAfterClose = 0;
 
   opened(connection: Connection): void {
     this.connection = connection;
@@ -61,7 +61,7 @@ class End implements ConnectionEvents {
 
   closed(fault: Outcome<null>): void {
     this.closings.push(fault);
-    if (this.closings.length > 1) this.heardAfterClose += 1;
+    if (this.closings.length > 1) this.eventsAfterClose += 1;
   }
 
   get received(): Uint8Array {
@@ -69,7 +69,7 @@ class End implements ConnectionEvents {
   }
 
   private note(): void {
-    if (this.closings.length > 0) this.heardAfterClose += 1;
+    if (this.closings.length > 0) this.eventsAfterClose += 1;
   }
 }
 
@@ -169,7 +169,7 @@ function pattern(length: number, salt = 0): Uint8Array<ArrayBuffer> {
 function assertQuietEnd(...ends: End[]): void {
   for (const end of ends) {
     assert.equal(end.closings.length, 1, "closed fires exactly once");
-    assert.equal(end.heardAfterClose, 0, "no events after closed");
+    assert.equal(end.eventsAfterClose, 0, "no events after closed");
   }
 }
 

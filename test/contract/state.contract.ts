@@ -18,11 +18,11 @@ export type DirectoryUnderTest = {
   clean(): void;
 };
 
-type Given = readonly [key: string, value: string | null, timestamp?: number];
+type InputRecord = readonly [key: string, value: string | null, timestamp?: number];
 
 function commit(
   backend: StateBackend,
-  rows: readonly Given[],
+  rows: readonly InputRecord[],
   { store = "s", deletedBelow = "", header = "h" } = {},
 ): void {
   const written = rows.map(([key, value, timestamp = 1]): [string, RowWrite] => {
@@ -139,7 +139,7 @@ export function stateContract(name: string, make: () => DirectoryUnderTest): voi
         const model = new Map<string, string>();
         const key = (): string => `k${random.between(0, 2_000)}`;
         for (let round = 0; round < 60; round++) {
-          const rows = Array.from({ length: random.between(0, 200) }, (_, index): Given => {
+          const rows = Array.from({ length: random.between(0, 200) }, (_, index): InputRecord => {
             return [key(), random.between(0, 3) === 0 ? null : `${round}.${index}`];
           });
           const deletedBelow = random.between(0, 5) > 0 ? "" : round === 40 ? EVERYTHING : key();

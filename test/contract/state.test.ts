@@ -76,7 +76,9 @@ describe("state on disk", () => {
     inDirectory((path) => {
       writeFileSync(`${path}/0_1.sqlite`, "no database at all ".repeat(100));
       const warnings: string[] = [];
-      const directory = openStateDirectory(path, "app", { warn: (told) => warnings.push(told) });
+      const directory = openStateDirectory(path, "app", {
+        warn: (warning) => warnings.push(warning),
+      });
       assert.equal(directory.open("0_1").header, undefined);
       assert.match(warnings.join(), /0_1.sqlite is corrupt/);
       directory.close();

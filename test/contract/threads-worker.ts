@@ -8,9 +8,9 @@ import type { WorkerEvents, Job, RunningWorker } from "../../src/runtime/ports.t
 import type { CreateWorker } from "../../src/runtime/threads/worker-module.ts";
 
 /** A received envelope. */
-export type Heard = { readonly from: number; readonly life: number; readonly number: number };
+export type Delivery = { readonly from: number; readonly life: number; readonly number: number };
 export type Report = {
-  readonly heard: readonly Heard[];
+  readonly deliveries: readonly Delivery[];
   readonly log: readonly string[];
   readonly damaged: number;
   readonly givenAwayIntact: number;
@@ -27,7 +27,7 @@ export const createWorker: CreateWorker = (ports, settings, events): RunningWork
   const { links } = ports;
   const { life = 0, breaks = false } = settings as { life?: number; breaks?: boolean };
   if (breaks) throw new Error("this worker cannot be built");
-  const heard: Heard[] = [];
+  const deliveries: Delivery[] = [];
   const log: string[] = [];
   let damaged = 0;
   let givenAwayIntact = 0;
@@ -40,7 +40,7 @@ export const createWorker: CreateWorker = (ports, settings, events): RunningWork
       const number = view.getUint32(4);
       const good = blobs.length === 2 && blobs.every((blob) => intact(blob, number));
       if (!good) damaged += 1;
-      heard.push({ from, life: view.getUint32(0), number });
+      deliveries.push({ from, life: view.getUint32(0), number });
     },
     down: (workerIndex) => log.push(`down ${workerIndex}`),
     up: (workerIndex) => log.push(`up ${workerIndex}`),
@@ -73,7 +73,7 @@ export const createWorker: CreateWorker = (ports, settings, events): RunningWork
       }
       case "report": {
         const up = Array.from({ length: links.workerCount }, (_, index) => links.isUp(index));
-        return success({ heard, log, damaged, givenAwayIntact, up } satisfies Report);
+        return success({ deliveries, log, damaged, givenAwayIntact, up } satisfies Report);
       }
       case "settings":
         return success(settings);
@@ -99,7 +99,7 @@ export const createWorker: CreateWorker = (ports, settings, events): RunningWork
       });
     },
     stats: () => ({
-      actors: heard.length,
+      actors: deliveries.length,
       mailboxMessages: 0,
       mailboxBytes: 0,
       pendingCalls: 0,

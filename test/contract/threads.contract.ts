@@ -4,7 +4,7 @@ import assert from "node:assert/strict";
 import { afterEach, describe, it } from "node:test";
 import type { Outcome } from "../../protocol/src/base/outcome.ts";
 import type { WorkerEnd, WorkerStats, WorkerThread, Threads } from "../../src/runtime/ports.ts";
-import type { Heard, Report } from "./threads-worker.ts";
+import type { Delivery, Report } from "./threads-worker.ts";
 import type { Progress } from "./support.ts";
 
 const TURNS_MAX = 10_000;
@@ -77,9 +77,9 @@ class Cluster {
   async reportOf(index: number, count: number): Promise<Report> {
     for (let turn = 0; ; turn++) {
       const report = await this.report(index);
-      const heard = report.heard.length;
-      if (heard >= count) return report;
-      assert.ok(turn < TURNS_MAX, `worker ${index} received ${heard} of ${count} envelopes`);
+      const deliveries = report.deliveries.length;
+      if (deliveries >= count) return report;
+      assert.ok(turn < TURNS_MAX, `worker ${index} received ${deliveries} of ${count} envelopes`);
       await this.progress.pass(1);
     }
   }
@@ -106,8 +106,8 @@ class Cluster {
   }
 }
 
-function numbersFrom(heard: readonly Heard[], from: number): number[] {
-  return heard.flatMap((one) => (one.from === from ? [one.number] : []));
+function numbersFrom(deliveries: readonly Delivery[], from: number): number[] {
+  return deliveries.flatMap((one) => (one.from === from ? [one.number] : []));
 }
 
 function upTo(count: number): number[] {
@@ -205,8 +205,8 @@ export function threadsContract(
       }
       for (const from of [0, 1]) await workers.request(from, "post", { to: 2, count: count / 2 });
       const report = await workers.reportOf(2, 2 * count);
-      assert.deepEqual(numbersFrom(report.heard, 0), upTo(count));
-      assert.deepEqual(numbersFrom(report.heard, 1), upTo(count));
+      assert.deepEqual(numbersFrom(report.deliveries, 0), upTo(count));
+      assert.deepEqual(numbersFrom(report.deliveries, 1), upTo(count));
       assert.equal(report.damaged, 0);
       assert.equal((await workers.report(0)).givenAwayIntact, 0);
       assert.deepEqual(report.up, [true, true, true]);
@@ -219,7 +219,7 @@ export function threadsContract(
       workers.workers[0]!.thread!.request("escape", {}, () => {});
       await workers.ended(0, "escaped");
       const report = await workers.reportOf(1, 50);
-      assert.deepEqual(numbersFrom(report.heard, 0), upTo(50));
+      assert.deepEqual(numbersFrom(report.deliveries, 0), upTo(50));
       while (!(await workers.report(1)).log.includes("down 0")) await workers.progress.pass(1);
       assert.deepEqual((await workers.report(1)).up, [false, true]);
       // Posting to a worker that is down does nothing.
@@ -228,8 +228,8 @@ export function threadsContract(
       while (!(await workers.report(1)).log.includes("up 0")) await workers.progress.pass(1);
       assert.deepEqual((await workers.report(1)).log.slice(-2), ["down 0", "up 0"]);
       await workers.request(1, "post", { to: 0, count: 5 });
-      const heard = (await workers.reportOf(0, 5)).heard;
-      assert.deepEqual(numbersFrom(heard, 1), [5, 6, 7, 8, 9]);
+      const deliveries = (await workers.reportOf(0, 5)).deliveries;
+      assert.deepEqual(numbersFrom(deliveries, 1), [5, 6, 7, 8, 9]);
     });
 
     it(`survives ${options.kills} deaths of one worker while others run`, async () => {
@@ -259,17 +259,17 @@ export function threadsContract(
 /** Checks that no envelope reached a later incarnation or arrived out of order. */
 async function checkReborn(workers: Cluster, kills: number): Promise<void> {
   const bystander = await workers.report(2);
-  assert.equal(numbersFrom(bystander.heard, 0).length, 3 * kills);
-  assertAscending(numbersFrom(bystander.heard, 0));
+  assert.equal(numbersFrom(bystander.deliveries, 0).length, 3 * kills);
+  assertAscending(numbersFrom(bystander.deliveries, 0));
   assert.equal(bystander.damaged, 0);
   const other = await workers.reportOf(0, 3 * kills);
-  const lives = other.heard.filter(({ from }) => from === 1).map(({ life }) => life);
+  const lives = other.deliveries.filter(({ from }) => from === 1).map(({ life }) => life);
   assert.deepEqual(
     lives,
     lives.toSorted((a, b) => a - b),
   );
   assert.deepEqual(
-    numbersFrom(other.heard, 1),
+    numbersFrom(other.deliveries, 1),
     upTo(3 * kills).map((number) => number % 3),
   );
   while ((await workers.report(0)).log.length < 2 * kills) await workers.progress.pass(1);
@@ -280,7 +280,7 @@ async function checkReborn(workers: Cluster, kills: number): Promise<void> {
   const posted = await workers.value<null>(0, "post", { to: 1, count: 2 });
   assert.equal(posted, null);
   const youngest = await workers.reportOf(1, 2);
-  const numbers = numbersFrom(youngest.heard, 0);
+  const numbers = numbersFrom(youngest.deliveries, 0);
   assertAscending(numbers);
   assert.ok(
     numbers[0]! >= 9 * (kills - 1),

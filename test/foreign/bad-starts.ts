@@ -126,16 +126,16 @@ async function damage(): Promise<void> {
     const again = await startBroker("gofka", { directory });
     const sound = await load("consume", again.bootstrap, { topic: "sound" });
     assert.equal(sound.records, 5_000);
-    const told = again
+    const errorLines = again
       .output()
       .split("\n")
       .filter((line) => line.includes("damaged-0"));
     await again.stop();
     assert.ok(
-      told.length > 0,
+      errorLines.length > 0,
       `the output doesn't mention damaged-0:\n${again.output().slice(-2_000)}`,
     );
-    return told[0]!.slice(0, 200);
+    return errorLines[0]!.slice(0, 200);
   });
   await checks.check("a segment ends in the middle of a batch", async () => {
     const directory = newDirectory();

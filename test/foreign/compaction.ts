@@ -40,11 +40,11 @@ async function compacting(broker: Broker, codec: string): Promise<string> {
   const shape = ["--duplicates", "20", "--percent-deletes", "20", "--sleep", "6"];
   const main = `${tools}.LogCompactionTester`;
   const ran = await java(main, [...words, ...shape, "--compression-type", codec]);
-  const told = `${ran.stdout}\n${ran.stderr}`;
-  assert.equal(ran.code, 0, `${told.slice(-1_500)}\n${broker.output().slice(-1_500)}`);
-  assert.match(told, /Validated \d+ values, 0 mismatches/);
-  const rows = /(\d+) rows of data produced, (\d+) rows of data consumed/.exec(told);
-  assert.ok(rows !== null, told.slice(-3_000));
+  const printed = `${ran.stdout}\n${ran.stderr}`;
+  assert.equal(ran.code, 0, `${printed.slice(-1_500)}\n${broker.output().slice(-1_500)}`);
+  assert.match(printed, /Validated \d+ values, 0 mismatches/);
+  const rows = /(\d+) rows of data produced, (\d+) rows of data consumed/.exec(printed);
+  assert.ok(rows !== null, printed.slice(-3_000));
   const [, produced, consumed] = rows.map(Number);
   assert.ok(consumed! < produced! / 2, `too little was compacted: ${rows[0]}`);
   return rows[0];

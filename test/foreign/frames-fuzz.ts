@@ -165,9 +165,9 @@ async function fuzz(checks: Checks, bootstrap: string, broker: Broker | undefine
   if (gofka !== undefined) {
     await checks.check("memory is flat", async () => {
       const after = await liveMiB(gofka);
-      const told = `${before.toFixed(1)} MiB live, then ${after.toFixed(1)} MiB`;
-      assert.ok(after - before < LIVE_GROWTH_MIB_MAX, told);
-      return `${told}; RSS peak ${gofka.usage().residentPeakMiB.toFixed(0)} MiB`;
+      const summary = `${before.toFixed(1)} MiB live, then ${after.toFixed(1)} MiB`;
+      assert.ok(after - before < LIVE_GROWTH_MIB_MAX, summary);
+      return `${summary}; RSS peak ${gofka.usage().residentPeakMiB.toFixed(0)} MiB`;
     });
   }
   healthy.end();

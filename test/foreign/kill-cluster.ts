@@ -94,11 +94,11 @@ class FaultRounds {
   async verify(): Promise<string> {
     // The workload has stopped, so the metadata that all three nodes agree on is final.
     const topics = await until("all nodes return the same metadata", WHOLE_WITHIN_MS, async () => {
-      const told = await Promise.all(this.watchers.map((watcher) => watcher.metadata()));
-      const texts = told.map((each) =>
+      const views = await Promise.all(this.watchers.map((watcher) => watcher.metadata()));
+      const texts = views.map((each) =>
         JSON.stringify([...(each?.topics ?? [])].map((topic) => topic.join(" ")).toSorted()),
       );
-      return new Set(texts).size === 1 ? told[0]?.topics : undefined;
+      return new Set(texts).size === 1 ? views[0]?.topics : undefined;
     });
     this.administrators.verify(topics);
     const { acknowledged, contendedOperations, unknown } = this.administrators;

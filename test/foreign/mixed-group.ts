@@ -40,8 +40,8 @@ function startJava(bootstrap: string, { topic, groupId, assignor }: Group): Memb
   const child = spawn("java", words, { stdio: ["ignore", "pipe", "ignore"] });
   const read: string[] = [];
   createInterface({ input: child.stdout }).on("line", (line) => {
-    const told = /^Partition:(\d+)\s+(.*)$/.exec(line);
-    if (told !== null) read.push(told[2]!);
+    const parsed = /^Partition:(\d+)\s+(.*)$/.exec(line);
+    if (parsed !== null) read.push(parsed[2]!);
   });
   const ended = once(child, "exit");
   return {

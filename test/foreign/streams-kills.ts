@@ -125,10 +125,10 @@ async function mustBeCounted(client: Client, wanted: ReadonlyMap<string, number>
   const untilMs = realClock.monotonicMs() + COUNTED_WITHIN_MS;
   for (;;) {
     const last = new Map<string, number>();
-    for (const told of await readAll(client, "counts")) {
-      const [word = "", count] = told.split("=");
+    for (const entry of await readAll(client, "counts")) {
+      const [word = "", count] = entry.split("=");
       const before = last.get(word) ?? 0;
-      if (Number(count) !== before + 1) throw new Error(`${told} comes after ${before}`);
+      if (Number(count) !== before + 1) throw new Error(`${entry} comes after ${before}`);
       last.set(word, Number(count));
     }
     const missing = [...wanted].filter(([word, count]) => last.get(word) !== count);

@@ -79,19 +79,19 @@ describe("cached partition lines", () => {
   it("are rebuilt only when a value changes", () => {
     const lines = new PartitionLines();
     const first = partitionsOf([[["a", 0, 1]], [["b", 0, 2 ** 53 - 1]]]);
-    const told =
+    const expected =
       'size{partition="0",topic="a"} 1\nsize{partition="0",topic="b"} 9007199254740991\n';
-    assert.equal(textOf(lines, first), told);
+    assert.equal(textOf(lines, first), expected);
     const text = lines.of("size", sizes(first));
     assert.equal(lines.of("size", sizes(first)), text, "unchanged text comes from the cache");
     const grown = partitionsOf([[["a", 0, 1]], [["b", 0, 0.5]]]);
     assert.match(textOf(lines, grown), /"a"} 1\n.*"b"} 0.5\n$/);
-    assert.equal(new TextDecoder().decode(text), told, "returned text is never modified");
+    assert.equal(new TextDecoder().decode(text), expected, "returned text is never modified");
     const renamed = partitionsOf([[["a", 0, 1]], [["c", 0, 0.5]]]);
     assert.match(textOf(lines, renamed), /"a"} 1\n.*"c"} 0.5\n$/);
     assert.equal(textOf(lines, partitionsOf([])), "");
     lines.forget();
-    assert.equal(textOf(lines, first), told);
+    assert.equal(textOf(lines, first), expected);
   });
 
   it("skip partitions without a value", () => {

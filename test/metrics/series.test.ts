@@ -125,10 +125,10 @@ describe("client series", () => {
 
   it("are limited in number without losing any bytes", () => {
     const clientCounts = new Map(named("script-", 10_000));
-    const told = Object.values(clientBytes(factsOf({ clientCounts }, new Memory(1))));
-    assert.equal(told.length, 2 * (200 + 1));
+    const reported = Object.values(clientBytes(factsOf({ clientCounts }, new Memory(1))));
+    assert.equal(reported.length, 2 * (200 + 1));
     assert.equal(
-      told.reduce((sum, value) => sum + value, 0),
+      reported.reduce((sum, value) => sum + value, 0),
       2 * 10_000,
     );
   });
@@ -141,8 +141,8 @@ describe("client series", () => {
     const others = '{client_id="(others)",user="(others)",direction="in"}';
     assert.equal(clientBytes(factsOf(both, memory, HOUR_MS - 1))[others], 1);
     const later = { clientCounts: new Map([...old, ...named("new-", 1, 7)]) };
-    const told = clientBytes(factsOf(later, memory, HOUR_MS + 1));
-    assert.deepEqual(told, {
+    const reported = clientBytes(factsOf(later, memory, HOUR_MS + 1));
+    assert.deepEqual(reported, {
       '{client_id="new-0",user="User:x",direction="in"}': 7,
       '{client_id="new-0",user="User:x",direction="out"}': 7,
       [others]: 1,
@@ -157,9 +157,9 @@ describe("client series", () => {
       ["(others)", 5],
       ...named("script-", 300),
     ]);
-    const told = clientBytes(factsOf({ clientCounts }, new Memory(1)));
-    assert.equal(told['{client_id="",user="User:x",direction="in"}'], 3);
-    assert.equal(told['{client_id="(others)",user="(others)",direction="in"}'], 5 + 300 - 199);
+    const reported = clientBytes(factsOf({ clientCounts }, new Memory(1)));
+    assert.equal(reported['{client_id="",user="User:x",direction="in"}'], 3);
+    assert.equal(reported['{client_id="(others)",user="(others)",direction="in"}'], 5 + 300 - 199);
   });
 });
 

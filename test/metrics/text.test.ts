@@ -89,7 +89,7 @@ describe("names with their own series", () => {
 describe("a recent rate", () => {
   it("covers the last minute or two", () => {
     const recent = new Recent();
-    const told: [atMs: number, count: number, rate: number][] = [
+    const readings: [atMs: number, count: number, rate: number][] = [
       [10_000, 100, 10],
       [30_000, 300, 10],
       [70_000, 700, 10],
@@ -98,7 +98,7 @@ describe("a recent rate", () => {
       // The worker has restarted.
       [230_000, 23, 0.1],
     ];
-    for (const [atMs, count, rate] of told) {
+    for (const [atMs, count, rate] of readings) {
       recent.begin(atMs);
       assert.equal(recent.rate("asked", count), rate, `at ${atMs}`);
     }

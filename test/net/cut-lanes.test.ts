@@ -21,21 +21,21 @@ test("both lanes carry messages within 2 s after an outage of any length", async
     const words = [...networks.on(at), process.execPath, talkingNode, ...who];
     return runProgram(t, words, { command: "ip" });
   });
-  const heard = (): readonly number[] =>
+  const received = (): readonly number[] =>
     nodes.flatMap(({ stdout }) =>
       ["message", "bulk message"].map(
         (event) => stdout.split("\n").filter((line) => line === event).length,
       ),
     );
-  await until("both receive messages", () => heard().every((count) => count > 0));
+  await until("both receive messages", () => received().every((count) => count > 0));
   for (const cutMs of CUTS_MS) {
     networks.connect(1, false);
     await new Promise((resolve) => setTimeout(resolve, cutMs));
-    const before = heard();
+    const before = received();
     networks.connect(1, true);
     const mendedMs = performance.now();
     await until("both receive messages again", () =>
-      heard().every((count, at) => count > before[at]!),
+      received().every((count, at) => count > before[at]!),
     );
     const tookMs = performance.now() - mendedMs;
     t.diagnostic(`cut for ${cutMs} ms: found after ${Math.round(tookMs)} ms`);

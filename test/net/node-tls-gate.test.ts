@@ -33,7 +33,7 @@ async function certificatesOf(t: TestContext) {
 
 /** Listens, and records each message with its sender: a node ID or "client". */
 async function listen(t: TestContext, tls: TlsSettings | undefined, among: TlsSettings) {
-  const heard: [string, string][] = [];
+  const received: [string, string][] = [];
   const refusals: string[] = [];
   let port = 0;
   let open = 0;
@@ -46,7 +46,7 @@ async function listen(t: TestContext, tls: TlsSettings | undefined, among: TlsSe
         const who = certifiedNode === undefined ? "client" : `node ${certifiedNode}`;
         open += 1;
         return {
-          bytes: (chunk) => heard.push([who, Buffer.from(chunk).toString()]),
+          bytes: (chunk) => received.push([who, Buffer.from(chunk).toString()]),
           drained: () => {},
           closed: () => (open -= 1),
         };
@@ -56,7 +56,7 @@ async function listen(t: TestContext, tls: TlsSettings | undefined, among: TlsSe
   );
   t.after(() => listener.close(() => {}));
   await realProgress.until(() => port !== 0);
-  return { port, heard, refusals, openCount: () => open };
+  return { port, received, refusals, openCount: () => open };
 }
 
 /** Connects and sends `words`. */
@@ -77,16 +77,16 @@ describe("a listener for clients and nodes", () => {
     const where = isSecure ? "with TLS" : "without TLS";
     it(`distinguishes them ${where}`, async (t) => {
       const { node, listener, clients } = await certificatesOf(t);
-      const { port, heard, openCount } = await listen(
+      const { port, received, openCount } = await listen(
         t,
         isSecure ? listener : undefined,
         (await node(1)).listens,
       );
       const theirs = isSecure ? clients.dial() : undefined;
       const all = [say(port, "a frame", theirs), say(port, "a hello", (await node(2)).dials)];
-      await realProgress.until(() => heard.length === 2);
+      await realProgress.until(() => received.length === 2);
       assert.deepEqual(
-        heard.toSorted(([one], [other]) => (one < other ? -1 : 1)),
+        received.toSorted(([one], [other]) => (one < other ? -1 : 1)),
         [
           ["client", "a frame"],
           ["node 2", "a hello"],
@@ -108,7 +108,7 @@ describe("a listener for clients and nodes", () => {
       });
       await realProgress.until(() => client.closed && there.refusals.length === 1);
       assert.match(there.refusals[0]!, /has not signed its certificate for CN=alice/);
-      assert.deepEqual(there.heard, []);
+      assert.deepEqual(there.received, []);
     });
   }
 });

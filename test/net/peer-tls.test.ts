@@ -63,7 +63,7 @@ describe("TLS between nodes", () => {
     assert.deepEqual([result, accepted], ["opened", [2]]);
   });
 
-  for (const [who, server, client, told] of [
+  for (const [who, server, client, expected] of [
     [
       "a node signed by another CA",
       ours,
@@ -81,7 +81,7 @@ describe("TLS between nodes", () => {
   ] as const) {
     it(`refuses ${who} with a one-line error`, async (t) => {
       const { result, accepted, refusals } = await attempt(t, server, client);
-      assert.match(refusals.join(), told);
+      assert.match(refusals.join(), expected);
       assert.notEqual(result, "opened");
       assert.match(result, /^[^\n]+$/);
       assert.deepEqual(accepted, []);

@@ -17,20 +17,20 @@ it("reports each distinct failure of the key server once", async (t) => {
   await once(server, "listening");
   t.after(() => server.close());
   const jwksUrl = `http://127.0.0.1:${(server.address() as AddressInfo).port}/`;
-  const heard: string[] = [];
+  const received: string[] = [];
   await new Promise<void>((resolve) => {
     const source = { jwksUrl, refreshMs: 1, retryMs: 1, retryMaxMs: 1 };
     const follower = new TokenKeyFollower(source, {
-      failed: (reason) => void heard.push(reason),
+      failed: (reason) => void received.push(reason),
       read(text) {
-        heard.push(String(text));
+        received.push(String(text));
         if (statuses.length > 0) return;
         follower.stop();
         resolve();
       },
     });
   });
-  assert.deepEqual(heard, [
+  assert.deepEqual(received, [
     "HTTP status 503",
     "HTTP status 500",
     "keys 1",

@@ -130,9 +130,9 @@ it("the audit log records reads only if enabled, and counts repeats", async (t) 
   for (const value of ["a", "b", "c"]) await alice.produce("orders", 0, [value]);
   await node.stop();
   const writes = lines().filter(({ event, api }) => event === "allowed" && api === "Produce");
-  const told = writes.map(({ user, need, by, notWritten }) => ({ user, need, by, notWritten }));
+  const entries = writes.map(({ user, need, by, notWritten }) => ({ user, need, by, notWritten }));
   const alike = { user: "User:alice", need: "WRITE on TOPIC orders" };
-  assert.deepEqual(told, [
+  assert.deepEqual(entries, [
     { ...alike, by: ["super user"], notWritten: undefined },
     { ...alike, by: undefined, notWritten: 2 },
   ]);

@@ -208,7 +208,7 @@ describe("three nodes", () => {
     }
 
     const coordinatorKeys = Array.from({ length: 20 }, (_, n) => `group-${n}`);
-    const told = new Map<string, string>();
+    const coordinatorByKey = new Map<string, string>();
     const coordinators = new Set<number>();
     for (const [at] of clients.entries()) {
       await eventually("a node knows all coordinators", async () => {
@@ -216,14 +216,14 @@ describe("three nodes", () => {
         if (found.coordinators.some(({ errorCode }) => errorCode !== ErrorCode.NONE)) return false;
         for (const { key, nodeId, port } of found.coordinators) {
           coordinators.add(nodeId);
-          assert.equal(told.get(key) ?? `${nodeId} ${port}`, `${nodeId} ${port}`);
-          told.set(key, `${nodeId} ${port}`);
+          assert.equal(coordinatorByKey.get(key) ?? `${nodeId} ${port}`, `${nodeId} ${port}`);
+          coordinatorByKey.set(key, `${nodeId} ${port}`);
         }
         return true;
       });
     }
     assert.equal(coordinators.size, NODES, "groups are spread over the nodes");
-    for (const [groupId, place] of [...told].slice(0, 5)) {
+    for (const [groupId, place] of [...coordinatorByKey].slice(0, 5)) {
       const heartbeat = { groupId, generationId: 1, memberId: "nobody" };
       const nodeId = Number(place.split(" ")[0]);
       const astray = await cluster.client(nodeId % NODES).ask(heartbeatApi, heartbeat);

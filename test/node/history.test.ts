@@ -25,12 +25,12 @@ it("reports who created, changed and deleted a topic, and rejects invalid querie
   const ask = async (query: string) => await fetch(`http://127.0.0.1:${port}/api/history?${query}`);
   const answer = await ask("topic=orders&limit=10");
   const { events } = (await answer.json()) as { readonly events: readonly HistoryEvent[] };
-  const told = events.map((event) =>
+  const summaries = events.map((event) =>
     event.what === "partitions"
       ? [event.partitions, ...event.leader, event.because]
       : event.what === "setting" && [event.key, ...event.value],
   );
-  assert.deepEqual(told, [
+  assert.deepEqual(summaries, [
     ["0-1", null, 1, "the topic was created"],
     ["retention.ms", null, "5"],
     ["0-1", 1, null, "the topic was deleted"],

@@ -84,9 +84,9 @@ function recordsIn(bytes: Uint8Array, fromOffset: number): ExpectedRecord[] {
     .flatMap((batch) => [...recordsOf(batch)])
     .filter(({ offset }) => offset >= fromOffset)
     .map(({ offset, timestamp, key, value, headers }) => {
-      const told = headers.flatMap((header) => [header.key, text(header.value) ?? ""]);
+      const headerTexts = headers.flatMap((header) => [header.key, text(header.value) ?? ""]);
       const record = { offset, timestamp, key: text(key), value: text(value) };
-      return told.length === 0 ? record : { ...record, headers: told };
+      return headerTexts.length === 0 ? record : { ...record, headers: headerTexts };
     });
 }
 

@@ -219,8 +219,11 @@ describe("the advertised host name", () => {
 
   it("isn't looked up if the settings provide one", async () => {
     const sockets = counted({ machineName: () => assert.fail("asked") });
-    const told = { listeners: "PLAINTEXT://:0", "advertised.listeners": "PLAINTEXT://a.test:1" };
-    for (const properties of [told, { listeners: "PLAINTEXT://127.0.0.1:0" }]) {
+    const withAdvertised = {
+      listeners: "PLAINTEXT://:0",
+      "advertised.listeners": "PLAINTEXT://a.test:1",
+    };
+    for (const properties of [withAdvertised, { listeners: "PLAINTEXT://127.0.0.1:0" }]) {
       (await mustHold(properties, sockets)).release();
     }
   });

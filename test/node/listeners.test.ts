@@ -85,7 +85,7 @@ async function composeSettings() {
 }
 
 /** Collects the broker's address from every API that reports it. */
-async function toldTo(client: TestClient): Promise<string[]> {
+async function advertisedTo(client: TestClient): Promise<string[]> {
   const { brokers } = await client.metadata([]);
   const { brokers: described } = await client.ask(clusterApi, {
     includeClusterAuthorizedOperations: false,
@@ -109,9 +109,9 @@ describe("a node with two listeners", () => {
         [inside, `localhost:${inside}`],
         [outside, `127.0.0.1:${outside}`],
       ] as const;
-      for (const [port, told] of places) {
+      for (const [port, expected] of places) {
         using client = new TestClient(`127.0.0.1:${port}`);
-        assert.deepEqual(new Set(await toldTo(client)), new Set([told]));
+        assert.deepEqual(new Set(await advertisedTo(client)), new Set([expected]));
       }
     });
   }
@@ -141,7 +141,7 @@ describe("a node that advertises the host at which it was reached", () => {
     });
     for (const host of ["127.0.0.1", "127.0.0.2"]) {
       using client = new TestClient(`${host}:${node.port}`);
-      assert.deepEqual(new Set(await toldTo(client)), new Set([`${host}:${node.port}`]));
+      assert.deepEqual(new Set(await advertisedTo(client)), new Set([`${host}:${node.port}`]));
     }
   });
 });

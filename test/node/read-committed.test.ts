@@ -17,7 +17,7 @@ it("returns the current high watermark even if no records are readable", async (
   const bootstrap = [{ host: node.host, port: node.port }];
   using client = new Client({ sockets: tcpSockets, clock: realClock }, { bootstrap });
   const producer = client.transactionalProducer({ transactionalId: "till" });
-  const told = async (): Promise<readonly number[]> => {
+  const offsets = async (): Promise<readonly number[]> => {
     const answer = await reading.waitForCommitted(TOPIC, 0, 0, 20);
     assert.equal(answer.records?.byteLength ?? 0, 0);
     return [answer.lastStableOffset, answer.highWatermark].map(Number);
@@ -25,7 +25,7 @@ it("returns the current high watermark even if no records are readable", async (
   await producer.transaction(async (transaction) => {
     for (let sent = 0; sent < 3; sent++) {
       // Fetch twice, because the second response may be derived from the first.
-      for (let time = 0; time < 2; time++) assert.deepEqual(await told(), [0, sent]);
+      for (let time = 0; time < 2; time++) assert.deepEqual(await offsets(), [0, sent]);
       await transaction.send(TOPIC, { value: `order ${sent}` });
     }
   });

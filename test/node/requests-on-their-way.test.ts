@@ -14,14 +14,14 @@ const METADATA_VERSION = 12;
 const FETCH_VERSION = 12;
 
 /** Checks that exactly these responses arrive, in order. Correlation ids start at 1. */
-async function hearInOrder(
+async function receiveInOrder(
   connection: RawConnection,
   requests: readonly [key: number, version: number][],
 ) {
   for (const [index, [key, version]] of requests.entries()) {
-    const heard = await connection.receive(20_000);
-    assert.ok(typeof heard !== "string", `answer ${index + 1}: ${String(heard)}`);
-    assert.equal(readResponseHeader(new Reader(heard), key, version), index + 1);
+    const received = await connection.receive(20_000);
+    assert.ok(typeof received !== "string", `answer ${index + 1}: ${String(received)}`);
+    assert.equal(readResponseHeader(new Reader(received), key, version), index + 1);
   }
 }
 
@@ -36,7 +36,7 @@ describe("pipelined requests on one connection", () => {
         connection.frameOf(MetadataRequest, METADATA_VERSION, body),
       );
       connection.send(Buffer.concat(frames));
-      await hearInOrder(
+      await receiveInOrder(
         connection,
         frames.map(() => [MetadataRequest.apiKey, METADATA_VERSION]),
       );
@@ -62,7 +62,7 @@ describe("pipelined requests on one connection", () => {
     t.after(() => other.end());
     await isHealthy(other);
     connection.resumeReading();
-    await hearInOrder(
+    await receiveInOrder(
       connection,
       frames.map((_, index) =>
         index % 10 === 0

@@ -124,9 +124,9 @@ for (const workers of [2, 3]) {
             forgottenTopicsData: [],
           }),
         );
-        const heard = await connection.receive(50_000);
+        const received = await connection.receive(50_000);
         connection.end();
-        assert.ok(typeof heard !== "string", `${String(heard)} instead of an answer`);
+        assert.ok(typeof received !== "string", `${String(received)} instead of an answer`);
       });
       for (let index = 0; index < PARTITIONS; index++) {
         await someone(index * 5).produce("parked", index, ["awake"]);

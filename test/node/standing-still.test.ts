@@ -24,15 +24,15 @@ it("keeps its group members after being suspended", { timeout: 120_000 }, async 
     { bootstrap: [{ host, port: Number(port) }] },
   );
   await client.createTopic({ name: "orders", partitions: 2 });
-  const heard: string[] = [];
+  const received: string[] = [];
   const members = [0, 1].map((index) => {
     const groupId = `g${index}`;
     const consumer = client.groupConsumer(
       { groupId, sessionTimeoutMs: SESSION_MS, heartbeatIntervalMs: 300 },
       {
-        assigned: () => void heard.push(`${groupId} assigned`),
-        revoked: () => void heard.push(`${groupId} revoked`),
-        lost: () => void heard.push(`${groupId} lost`),
+        assigned: () => void received.push(`${groupId} assigned`),
+        revoked: () => void received.push(`${groupId} revoked`),
+        lost: () => void received.push(`${groupId} lost`),
       },
     );
     consumer.subscribe(["orders"]);
@@ -45,14 +45,14 @@ it("keeps its group members after being suspended", { timeout: 120_000 }, async 
   const polling = members.map(async (consumer) => {
     while (!isOver) await consumer.poll(200);
   });
-  await until("both have their partitions", () => heard.length === 2);
+  await until("both have their partitions", () => received.length === 2);
   const before = members.map((consumer) => consumer.identity);
   node.signal("SIGSTOP");
   await sleep(SESSION_MS + 1_500);
   node.signal("SIGCONT");
   // Long enough for a rebalance, and for heartbeats to report it.
   await sleep(2_000);
-  assert.deepEqual(heard.toSorted(), ["g0 assigned", "g1 assigned"]);
+  assert.deepEqual(received.toSorted(), ["g0 assigned", "g1 assigned"]);
   assert.deepEqual(
     members.map((consumer) => consumer.identity),
     before,

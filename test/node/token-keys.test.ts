@@ -52,9 +52,9 @@ describe("token signing keys", () => {
     const { state, url } = await publisher(t);
     await using node = await startNode(url);
     using client = clientOf(node, () => issuer.token());
-    const told = client.metadata();
+    const pending = client.metadata();
     state.jwks = issuer.jwks;
-    await told;
+    await pending;
   });
 
   it("aren't required for the node to start", async (t) => {

@@ -54,8 +54,8 @@ function oddBatch(prng: Prng, baseOffset: number): OddBatch {
   const baseTimestamp = prng.chance(0.5) ? near(prng) : prng.pick(times);
   const records = prng.chance(0.1) ? [] : oddRecords(prng, baseTimestamp);
   const lastDelta = (records.at(-1)?.offsetDelta ?? 0) + (prng.chance(0.1) ? prng.below(9) : 0);
-  const told = records.map(({ timestampDelta }) => wrapped(baseTimestamp + timestampDelta));
-  const largest = told.reduce((most, each) => (each > most ? each : most), -1n);
+  const timestamps = records.map(({ timestampDelta }) => wrapped(baseTimestamp + timestampDelta));
+  const largest = timestamps.reduce((most, each) => (each > most ? each : most), -1n);
   // 0x08 is LogAppendTime, and 0x40 is the delete horizon. Higher bits are unused.
   const bits = prng.chance(0.3) ? prng.pick([0x08, 0x40, 0x80, 0x0100, 0x4000]) : 0;
   const codec = records.length === 0 ? 0 : prng.pick([0, 0, 1, 2, 3, 4]);

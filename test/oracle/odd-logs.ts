@@ -70,9 +70,9 @@ async function askOnce(connection: RawConnection, index: number, timestamp: bigi
   const partitions = [{ partitionIndex: index, currentLeaderEpoch: -1, timestamp }];
   const body = { replicaId: -1, isolationLevel: 0, topics: [{ name: TOPIC, partitions }] };
   connection.send(connection.frameOf(ListOffsetsRequest, VERSION, body));
-  const heard = await connection.receive(30_000);
-  if (typeof heard === "string") throw new Error(`ListOffsets: ${heard}`);
-  const reader = new Reader(heard);
+  const received = await connection.receive(30_000);
+  if (typeof received === "string") throw new Error(`ListOffsets: ${received}`);
+  const reader = new Reader(received);
   readResponseHeader(reader, ListOffsetsRequest.apiKey, VERSION);
   const answer = ListOffsetsResponse.exactly(VERSION).decode(reader) as {
     topics: { partitions: { errorCode: number; offset: bigint; timestamp: bigint }[] }[];
@@ -112,12 +112,12 @@ for (const [index, segments] of logs.entries()) {
   const answers: string[][] = [];
   const asked = [MAX_TIMESTAMP, -1n, -2n, ...times.filter((time) => time >= 0n)];
   for (const timestamp of asked) answers.push(await ask(connection, index, timestamp));
-  const told = segments.map(({ baseOffset, bytes }) => ({
+  const encoded = segments.map(({ baseOffset, bytes }) => ({
     baseOffset,
     hex: Buffer.from(bytes).toString("hex"),
     keptBytes: readFileSync(join(partition, fileName(baseOffset))).byteLength,
   }));
-  lines.push(JSON.stringify({ segments: told, answers }));
+  lines.push(JSON.stringify({ segments: encoded, answers }));
 }
 connection.end();
 await kafka.stop();

@@ -136,8 +136,8 @@ export async function sendAgain(client: TestClient): Promise<void> {
 const textOf = (bytes: Uint8Array | null) => bytes && Buffer.from(bytes).toString();
 
 function shown({ offset, timestamp, key, value, headers }: RecordView) {
-  const told = headers.map((header) => `${header.key}=${textOf(header.value)}`);
-  return [offset, timestamp, textOf(key), textOf(value), ...told];
+  const headerTexts = headers.map((header) => `${header.key}=${textOf(header.value)}`);
+  return [offset, timestamp, textOf(key), textOf(value), ...headerTexts];
 }
 
 /** Returns everything that a client can see, as JSON. */
@@ -154,7 +154,7 @@ export async function look(client: TestClient, bootstrap: string): Promise<unkno
     const configs = results[0]!.configs
       .filter(({ configSource }) => configSource === ConfigSource.TOPIC)
       .map((config) => `${config.name}=${config.value}`);
-    const told: unknown[] = [];
+    const contents: unknown[] = [];
     for (let index = 0; index < partitions.length; index++) {
       const start = await client.listOffset(name!, index, -2);
       const end = await client.listOffset(name!, index, -1);
@@ -162,9 +162,9 @@ export async function look(client: TestClient, bootstrap: string): Promise<unkno
       // Compaction may or may not have run yet.
       const latest = new Map(records.map((record) => [textOf(record.key), record]));
       const kept = name === "compacted" ? [...latest.values()] : records;
-      told.push({ start, end, records: kept.map(shown) });
+      contents.push({ start, end, records: kept.map(shown) });
     }
-    topics.push({ name, topicId, configs: configs.toSorted(), partitions: told });
+    topics.push({ name, topicId, configs: configs.toSorted(), partitions: contents });
   }
   const offsets: unknown[] = [];
   for (const group of groups) {

@@ -11,14 +11,14 @@ const silent = refTo<SilentProtocol>("silent", "0");
 
 type AskerProtocol = {
   begin: Cast<Record<string, never>>;
-  heard: Cast<{ outcome: Outcome<null>; context: null }>;
+  finished: Cast<{ outcome: Outcome<null>; context: null }>;
 };
 
 const asker: ActorKind<AskerProtocol, string[]> = {
   kind: "asker",
   create: (lines, out: Outbox<AskerProtocol>): Handlers<AskerProtocol> => ({
     onBegin: () => {
-      out.ask(silent, "never", {}, { timeoutMs: 100, context: null, into: "heard" });
+      out.ask(silent, "never", {}, { timeoutMs: 100, context: null, into: "finished" });
       out.run(
         (function* () {
           const outcome = yield* ask(silent, "never", {}, 100);
@@ -26,7 +26,7 @@ const asker: ActorKind<AskerProtocol, string[]> = {
         })(),
       );
     },
-    onHeard: ({ outcome }) => {
+    onFinished: ({ outcome }) => {
       lines.push(`message: ${outcome.ok ? "answer" : outcome.fault}`);
     },
   }),

@@ -11,7 +11,7 @@ import { FakeClock } from "../support/fake-ports.ts";
 class Fixture {
   readonly clock = new FakeClock();
   readonly calls: PendingCalls;
-  readonly heard: string[] = [];
+  readonly received: string[] = [];
 
   constructor(firstCount = 0) {
     this.calls = new PendingCalls(new Deadlines(this.clock), firstCount);
@@ -19,7 +19,7 @@ class Fixture {
 
   ask(name: string, { worker = 0, timeoutMs = 100 } = {}): number {
     const settle = (outcome: Outcome<unknown>): void => {
-      this.heard.push(`${name}: ${outcome.ok ? String(outcome.value) : outcome.fault}`);
+      this.received.push(`${name}: ${outcome.ok ? String(outcome.value) : outcome.fault}`);
     };
     return this.calls.open({ settle }, worker, timeoutMs);
   }
@@ -33,7 +33,7 @@ describe("pending calls", () => {
     fixture.calls.settle(answered, success("yes"));
     fixture.clock.advance(200);
     fixture.calls.settle(late, success("yes"));
-    assert.deepEqual(fixture.heard, ["one: yes", "two: timeout"]);
+    assert.deepEqual(fixture.received, ["one: yes", "two: timeout"]);
     assert.equal(fixture.calls.size, 0);
   });
 
@@ -43,9 +43,9 @@ describe("pending calls", () => {
     fixture.clock.advance(200);
     const after = fixture.ask("after");
     fixture.calls.settle(before, success("late"));
-    assert.deepEqual(fixture.heard, ["before: timeout"]);
+    assert.deepEqual(fixture.received, ["before: timeout"]);
     fixture.calls.settle(after, success("yes"));
-    assert.deepEqual(fixture.heard, ["before: timeout", "after: yes"]);
+    assert.deepEqual(fixture.received, ["before: timeout", "after: yes"]);
   });
 
   it("ignore a reply to an earlier incarnation of the worker", () => {
@@ -53,7 +53,7 @@ describe("pending calls", () => {
     const fixture = new Fixture(8);
     fixture.ask("after");
     fixture.calls.settle(before, success("late"));
-    assert.deepEqual(fixture.heard, []);
+    assert.deepEqual(fixture.received, []);
   });
 
   it("fail only when the callee's worker goes down", () => {
@@ -61,8 +61,8 @@ describe("pending calls", () => {
     fixture.ask("one", { worker: 1 });
     const two = fixture.ask("two", { worker: 2 });
     fixture.calls.workerDown(1);
-    assert.deepEqual(fixture.heard, ["one: stopped"]);
+    assert.deepEqual(fixture.received, ["one: stopped"]);
     fixture.calls.settle(two, success("yes"));
-    assert.deepEqual(fixture.heard, ["one: stopped", "two: yes"]);
+    assert.deepEqual(fixture.received, ["one: stopped", "two: yes"]);
   });
 });

@@ -23,10 +23,10 @@ describe("deadlines", () => {
           });
           clock.advance(80_000);
           plans.forEach(([delayMs, stopped], index) => {
-            const heard = expiredAtMs[index] ?? [];
-            if (stopped) return assert.deepEqual(heard, []);
-            assert.equal(heard.length, 1);
-            const lateMs = (heard[0] ?? 0) - startedAtMs - delayMs;
+            const expirations = expiredAtMs[index] ?? [];
+            if (stopped) return assert.deepEqual(expirations, []);
+            assert.equal(expirations.length, 1);
+            const lateMs = (expirations[0] ?? 0) - startedAtMs - delayMs;
             assert.ok(lateMs >= 0 && lateMs <= 5_001, `${delayMs} ms was ${lateMs} ms late`);
           });
           assert.equal(deadlines.size, 0);
@@ -45,12 +45,12 @@ describe("deadlines", () => {
   it("can be started from an expiry callback", () => {
     const clock = new FakeClock();
     const deadlines = new Deadlines(clock);
-    const heard: number[] = [];
+    const expirations: number[] = [];
     deadlines.start(10, () => {
-      heard.push(clock.nowMs);
-      deadlines.start(10, () => heard.push(clock.nowMs));
+      expirations.push(clock.nowMs);
+      deadlines.start(10, () => expirations.push(clock.nowMs));
     });
     clock.advance(100);
-    assert.deepEqual(heard, [1_010, 1_020]);
+    assert.deepEqual(expirations, [1_010, 1_020]);
   });
 });

@@ -16,7 +16,7 @@ type NoterProtocol = {
   tellBehindRoutine: Cast<Record<string, never>>;
   startTimerBehindRoutine: Cast<Record<string, never>>;
   runRoutineInRoutine: Cast<Record<string, never>>;
-  heard: Cast<Note>;
+  received: Cast<Note>;
   asked: Call<Note, null>;
 };
 
@@ -24,19 +24,19 @@ const self = refTo<NoterProtocol>("noter", "0");
 
 class Noter implements Handlers<NoterProtocol> {
   readonly #out: Outbox<NoterProtocol>;
-  readonly #heard: string[];
+  readonly #received: string[];
 
-  constructor(out: Outbox<NoterProtocol>, heard: string[]) {
+  constructor(out: Outbox<NoterProtocol>, received: string[]) {
     this.#out = out;
-    this.#heard = heard;
+    this.#received = received;
   }
 
-  onHeard({ what }: Note): void {
-    this.#heard.push(what);
+  onReceived({ what }: Note): void {
+    this.#received.push(what);
   }
 
   onAsked({ what }: Note, replyTo: ReplyTo<null>): void {
-    this.#heard.push(what);
+    this.#received.push(what);
     this.#out.reply(replyTo, null);
   }
 
@@ -47,7 +47,7 @@ class Noter implements Handlers<NoterProtocol> {
 
   onStartTimerBehindRoutine(): void {
     this.#out.run(this.#stopTimer());
-    this.#out.startTimer("reminder", 10, "heard", { what: "a timer that was stopped" });
+    this.#out.startTimer("reminder", 10, "received", { what: "a timer that was stopped" });
   }
 
   onRunRoutineInRoutine(): void {
@@ -56,7 +56,7 @@ class Noter implements Handlers<NoterProtocol> {
   }
 
   #tell(what: string): void {
-    this.#out.tell(self, "heard", { what });
+    this.#out.tell(self, "received", { what });
   }
 
   *#tellAndAsk(): Routine<void> {
@@ -83,11 +83,11 @@ class Noter implements Handlers<NoterProtocol> {
 }
 
 /** Sends the actor one message, and returns the messages that it then receives. */
-function heardAfter(message: keyof NoterProtocol): readonly string[] {
-  const heard: string[] = [];
+function receivedAfter(message: keyof NoterProtocol): readonly string[] {
+  const received: string[] = [];
   const kind: ActorKind<NoterProtocol, null> = {
     kind: "noter",
-    create: (_, out) => new Noter(out, heard),
+    create: (_, out) => new Noter(out, received),
     placeOn: () => 0,
     mailbox: { messagesMax: 100, bytesMax: 1_000 },
   };
@@ -97,12 +97,12 @@ function heardAfter(message: keyof NoterProtocol): readonly string[] {
   worker.spawn(kind, "0", null);
   worker.enter(() => worker.router.tell(self, message, {}));
   clock.advance(1_000);
-  return heard;
+  return received;
 }
 
 describe("a turn's notes", () => {
   it("run before those of a routine that the turn started", () => {
-    assert.deepEqual(heardAfter("tellBehindRoutine"), [
+    assert.deepEqual(receivedAfter("tellBehindRoutine"), [
       "by the turn",
       "by the routine",
       "asked by the routine",
@@ -111,11 +111,11 @@ describe("a turn's notes", () => {
   });
 
   it("start a timer before the turn's routine stops it", () => {
-    assert.deepEqual(heardAfter("startTimerBehindRoutine"), []);
+    assert.deepEqual(receivedAfter("startTimerBehindRoutine"), []);
   });
 
   it("run before those of nested routines", () => {
-    assert.deepEqual(heardAfter("runRoutineInRoutine"), [
+    assert.deepEqual(receivedAfter("runRoutineInRoutine"), [
       "by the turn",
       "by the first routine",
       "by the second routine",

@@ -8,7 +8,7 @@ import { FakeClock } from "../support/fake-ports.ts";
 function newSupervisor(workerCount: number, mayRestart = true) {
   const clock = new FakeClock();
   const running = new Map<number, WorkerEvents & { ready(): void }>();
-  const heard: string[] = [];
+  const received: string[] = [];
   const logged: string[] = [];
   let starts = 0;
   const threads: Threads = {
@@ -26,17 +26,17 @@ function newSupervisor(workerCount: number, mayRestart = true) {
       };
     },
     close: (done) => {
-      heard.push("closed");
+      received.push("closed");
       done();
     },
   };
   const log = { write: (level: string) => logged.push(level) };
   const supervisor = new Supervisor({ threads, clock, log }, workerCount, () => ({}), {
     mayRestart: () => mayRestart,
-    restarted: (workerIndex) => heard.push(`restarted ${workerIndex}`),
-    failed: (reason) => heard.push(`failed: ${reason}`),
+    restarted: (workerIndex) => received.push(`restarted ${workerIndex}`),
+    failed: (reason) => received.push(`failed: ${reason}`),
   });
-  runSteps(takeAll(supervisor.start()), () => heard.push("started"));
+  runSteps(takeAll(supervisor.start()), () => received.push("started"));
   const die = (workerIndex: number, kind: WorkerEnd["kind"]): void => {
     const events = running.get(workerIndex);
     running.delete(workerIndex);
@@ -44,7 +44,7 @@ function newSupervisor(workerCount: number, mayRestart = true) {
     clock.runLaters();
   };
   const runningWorker = (workerIndex: number) => running.get(workerIndex);
-  return { clock, supervisor, heard, logged, die, runningWorker, starts: () => starts };
+  return { clock, supervisor, received, logged, die, runningWorker, starts: () => starts };
 }
 
 function startedSupervisor(workerCount: number, mayRestart = true) {
@@ -55,62 +55,62 @@ function startedSupervisor(workerCount: number, mayRestart = true) {
 
 describe("supervisor", () => {
   it("starts every worker", () => {
-    const { heard, starts } = startedSupervisor(3);
-    assert.deepEqual(heard, ["started"]);
+    const { received, starts } = startedSupervisor(3);
+    assert.deepEqual(received, ["started"]);
     assert.equal(starts(), 3);
   });
 
   it("restarts a worker after an exception, and again a minute later", () => {
-    const { heard, die, clock } = startedSupervisor(2);
+    const { received, die, clock } = startedSupervisor(2);
     die(1, "escaped");
     clock.advance(60_000);
     die(1, "escaped");
-    assert.deepEqual(heard, ["started", "restarted 1", "restarted 1"]);
+    assert.deepEqual(received, ["started", "restarted 1", "restarted 1"]);
   });
 
   it("stops the node on a second death within a minute", () => {
-    const { heard, die, clock } = startedSupervisor(2);
+    const { received, die, clock } = startedSupervisor(2);
     die(1, "escaped");
     clock.advance(59_000);
     die(1, "escaped");
-    assert.match(heard.at(-1) ?? "", /^failed: worker 1 died twice within a minute/);
+    assert.match(received.at(-1) ?? "", /^failed: worker 1 died twice within a minute/);
   });
 
   for (const kind of ["assertion", "crashed"] as const) {
     it(`stops the node immediately when a worker ends with ${kind}`, () => {
-      const { heard, die } = startedSupervisor(1);
+      const { received, die } = startedSupervisor(1);
       die(0, kind);
-      assert.match(heard.at(-1) ?? "", /^failed: /);
+      assert.match(received.at(-1) ?? "", /^failed: /);
     });
   }
 
   it("stops all workers without restarting them, then frees the threads", () => {
-    const { heard, supervisor, starts } = startedSupervisor(3);
-    supervisor.stop(100)(() => heard.push("stopped"));
-    assert.deepEqual(heard, ["started", "closed", "stopped"]);
+    const { received, supervisor, starts } = startedSupervisor(3);
+    supervisor.stop(100)(() => received.push("stopped"));
+    assert.deepEqual(received, ["started", "closed", "stopped"]);
     assert.equal(starts(), 3);
   });
 
   it("completes startup even if a worker dies before it's ready", () => {
-    const { heard, die, starts } = newSupervisor(2);
+    const { received, die, starts } = newSupervisor(2);
     die(1, "crashed");
-    assert.deepEqual(heard, ["failed: worker 1 crashed: why", "started"]);
+    assert.deepEqual(received, ["failed: worker 1 crashed: why", "started"]);
     assert.equal(starts(), 2);
   });
 
   it("doesn't restart a worker if mayRestart returns false", () => {
-    const { heard, die, starts } = startedSupervisor(2, false);
+    const { received, die, starts } = startedSupervisor(2, false);
     die(0, "escaped");
-    assert.deepEqual(heard, ["started", "failed: worker 0 died: why"]);
+    assert.deepEqual(received, ["started", "failed: worker 0 died: why"]);
     assert.equal(starts(), 2);
   });
 
   it("reports a node failure once, with one fatal log line", () => {
-    const { heard, logged, die, runningWorker } = startedSupervisor(3);
+    const { received, logged, die, runningWorker } = startedSupervisor(3);
     die(1, "assertion");
     die(2, "crashed");
     runningWorker(0)?.stopNode("because");
-    assert.deepEqual(heard, ["started", "failed: a bug in worker 1: why"]);
+    assert.deepEqual(received, ["started", "failed: a bug in worker 1: why"]);
     assert.deepEqual(logged, ["fatal"]);
   });
 

@@ -37,7 +37,7 @@ type EchoProtocol = {
   answered: Cast<{ outcome: Outcome<unknown>; context: ReplyTo<never> }>;
 };
 
-const heard: string[] = [];
+const received: string[] = [];
 
 class Echo implements Handlers<EchoProtocol> {
   private readonly out: Outbox<EchoProtocol>;
@@ -47,7 +47,7 @@ class Echo implements Handlers<EchoProtocol> {
     this.out = out;
   }
   onEcho(args: EchoArgs, replyTo: ReplyTo<EchoArgs>): void {
-    heard.push(`${this.out.self.key}:${args.text}`);
+    received.push(`${this.out.self.key}:${args.text}`);
     this.out.reply(replyTo, args);
   }
   onHold(_: Record<string, never>, replyTo: ReplyTo<string>): void {
@@ -76,7 +76,7 @@ class Echo implements Handlers<EchoProtocol> {
     this.out.startTimer("reminder", delayMs, "remind", { text });
   }
   onRemind({ text }: { text: string }): void {
-    heard.push(`remind:${text}`);
+    received.push(`remind:${text}`);
   }
   onFail({ how }: { how: "throw" | "assert" | "routine" }): void {
     this.out.tell(this.out.self, "remind", { text: "must not be delivered" });
@@ -254,13 +254,13 @@ describe("worker", () => {
 
   it("fires only the latest timer with a given name, once", () => {
     const { first, clock } = newWorkers(1);
-    heard.length = 0;
+    received.length = 0;
     first.enter(() => {
       first.router.tell(echoRef("0"), "startReminder", { text: "old", delayMs: 10 });
       first.router.tell(echoRef("0"), "startReminder", { text: "new", delayMs: 20 });
     });
     clock.advance(100);
-    assert.deepEqual(heard, ["remind:new"]);
+    assert.deepEqual(received, ["remind:new"]);
   });
 
   for (const [how, kind] of [
@@ -274,12 +274,12 @@ describe("worker", () => {
         logged,
         submit: () => ({ ok: false, fault: "ENOENT", detail: "no missing" }),
       });
-      heard.length = 0;
+      received.length = 0;
       const held = askOutside(first, "0", "hold", {});
       first.enter(() => first.router.tell(echoRef("0"), "fail", { how }));
       assert.equal(ends.length, 1);
       assert.equal(ends[0]?.kind, kind);
-      assert.deepEqual(heard, []);
+      assert.deepEqual(received, []);
       assert.equal(logged[0]?.event, "unexpected exception in an actor");
       assert.match(String(logged[0]?.fields["actor"]), /echo 0/);
       assert.equal(held.outcome, undefined);

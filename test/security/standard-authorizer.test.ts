@@ -60,7 +60,7 @@ function model(acls: readonly Acl[], asked: readonly string[]): boolean {
     string,
   ];
   const resourceType = ResourceTypeCode[type];
-  const heeded = acls.filter(
+  const applicable = acls.filter(
     (acl) =>
       acl.resourceType === resourceType &&
       covers(acl, name) &&
@@ -68,9 +68,9 @@ function model(acls: readonly Acl[], asked: readonly string[]): boolean {
       ["*", address].includes(acl.host),
   );
   const says = (acl: Acl): boolean => [2, codeOf[operation]].includes(acl.operation);
-  if (heeded.some((acl) => acl.permissionType === 2 && says(acl))) return false;
+  if (applicable.some((acl) => acl.permissionType === 2 && says(acl))) return false;
   const implied = impliedBy[operation] ?? [];
-  return heeded.some(
+  return applicable.some(
     (acl) => acl.permissionType === 3 && (says(acl) || implied.includes(acl.operation)),
   );
 }

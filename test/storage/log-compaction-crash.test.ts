@@ -162,8 +162,8 @@ function run(seed: number, operation: number, ending: Ending, again: number | nu
   const bench: Bench = benchOf(seed);
   endBefore(bench.sim, bench.sim.operations + operation, ending);
   const story = new Story(seed);
-  const told = bench.start().try(story.tell());
-  assert.notEqual(told?.ok, false, JSON.stringify(told));
+  const compacted = bench.start().try(story.tell());
+  assert.notEqual(compacted?.ok, false, JSON.stringify(compacted));
   const isEnded = bench.sim.beforeOperation === undefined;
   if (!isEnded) assert.equal(story.compactions, 4);
   const prng = new Prng(seed * 1_000 + operation, "judge");

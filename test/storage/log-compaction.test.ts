@@ -63,7 +63,7 @@ function fixtureOf(changes: ConstructorParameters<typeof LogHarness>[0] = {}): F
   return new Fixture({ ...compacted, segmentMs: 900_000, ...changes });
 }
 
-const told = (records: readonly Found[]): string[] =>
+const summarize = (records: readonly Found[]): string[] =>
   records.map(({ offset, key, value }) => `${offset} ${key}=${value}`);
 
 describe("compaction", () => {
@@ -83,7 +83,7 @@ describe("compaction", () => {
     const report = fixture.compact();
     assert.equal(report?.cleanedTo, 5);
     assert.equal(report.keysMapped, 3);
-    assert.deepEqual(told(fixture.records()), ["1 b=1", "3 c=1", "4 a=3", "5 b=2"]);
+    assert.deepEqual(summarize(fixture.records()), ["1 b=1", "3 c=1", "4 a=3", "5 b=2"]);
     assert.equal(fixture.log.logEndOffset, 6);
     assert.equal(fixture.compact(), undefined, "there is nothing more to do");
   });
@@ -96,9 +96,9 @@ describe("compaction", () => {
     fixture.put([{ key: "z", value: "1" }]);
     fixture.compact();
     for (const from of [0, 1, 2])
-      assert.deepEqual(told(fixture.records(from)), told(fixture.records(2)));
-    assert.deepEqual(told(fixture.records(1)), ["2 a=3", "3 b=1", "4 z=1"]);
-    assert.deepEqual(told(fixture.records(3)), ["3 b=1", "4 z=1"]);
+      assert.deepEqual(summarize(fixture.records(from)), summarize(fixture.records(2)));
+    assert.deepEqual(summarize(fixture.records(1)), ["2 a=3", "3 b=1", "4 z=1"]);
+    assert.deepEqual(summarize(fixture.records(3)), ["3 b=1", "4 z=1"]);
   });
 
   for (const compression of ["none", "gzip", "snappy", "lz4", "zstd"] satisfies CodecName[]) {
@@ -148,7 +148,7 @@ describe("compaction", () => {
     fixture.put([{ key: "c", value: "1" }]);
     fixture.rollNow();
     fixture.compact({ deleteRetentionMs: 5_000_000 });
-    assert.deepEqual(told(fixture.records()), ["1 b=1", "2 a=null", "3 c=1"]);
+    assert.deepEqual(summarize(fixture.records()), ["1 b=1", "2 a=null", "3 c=1"]);
     const [withTombstone, without] = fixture.batches();
     assert.ok(hasDeleteHorizon(withTombstone!));
     assert.equal(baseTimestampOf(withTombstone!), fixture.nowMs + 5_000_000);
@@ -162,12 +162,12 @@ describe("compaction", () => {
     fixture.put([{ key: "x", value: "1" }]);
     fixture.rollNow();
     fixture.compact({ deleteRetentionMs: 5_000_000 });
-    assert.deepEqual(told(fixture.records()).slice(0, 2), ["1 b=1", "2 a=null"]);
+    assert.deepEqual(summarize(fixture.records()).slice(0, 2), ["1 b=1", "2 a=null"]);
     fixture.nowMs += 5_000_000;
     fixture.put([{ key: "y", value: "1" }]);
     fixture.rollNow();
     fixture.compact({ deleteRetentionMs: 5_000_000 });
-    assert.deepEqual(told(fixture.records()), ["1 b=1", "3 c=1", "4 x=1", "5 y=1"]);
+    assert.deepEqual(summarize(fixture.records()), ["1 b=1", "3 c=1", "4 x=1", "5 y=1"]);
   });
 
   it("keeps at least the header of a producer's last batch, to preserve its sequence", () => {
@@ -179,7 +179,7 @@ describe("compaction", () => {
     fixture.rollNow();
     fixture.put([{ key: "z", value: "1" }]);
     fixture.compact();
-    assert.deepEqual(told(fixture.records()), ["2 a=3", "3 z=1"]);
+    assert.deepEqual(summarize(fixture.records()), ["2 a=3", "3 z=1"]);
     const [empty] = fixture.batches();
     assert.deepEqual(
       [baseOffsetOf(empty!), recordCountOf(empty!), producerIdOf(empty!), baseSequenceOf(empty!)],
@@ -203,7 +203,7 @@ describe("compaction", () => {
     fixture.rollNow();
     fixture.put([{ key: "z", value: "1", timestampMs: START_MS - 1 }]);
     fixture.compact();
-    assert.deepEqual(told(fixture.records()), ["1 a=2", "2 z=1"]);
+    assert.deepEqual(summarize(fixture.records()), ["1 a=2", "2 z=1"]);
     assert.equal(recordCountOf(fixture.batches()[0]!), 0);
     const newest = () => fixture.driver.run(fixture.log.maxTimestamp(fixture.log.logEndOffset));
     assert.equal(newest()?.offset, 1);
@@ -298,7 +298,7 @@ describe("compaction", () => {
     ]);
     fixture.rollNow();
     fixture.compact();
-    assert.deepEqual(told(fixture.records()), ["1 a=1"]);
+    assert.deepEqual(summarize(fixture.records()), ["1 a=1"]);
   });
 
   it("fails on a corrupt segment and leaves it unchanged", () => {
@@ -326,13 +326,13 @@ describe("compaction", () => {
     fixture.put([{ key: "a", value: "2", timestampMs: fixture.nowMs }]);
     fixture.rollNow();
     fixture.compact({ deleteRetentionMs: 0 });
-    assert.deepEqual(told(fixture.records()), ["1 b=1", "2 a=2"]);
+    assert.deepEqual(summarize(fixture.records()), ["1 b=1", "2 a=2"]);
     fixture.nowMs = START_MS + 10_000_000;
     fixture.put([{ key: "c", value: "1", timestampMs: fixture.nowMs }]);
     fixture.rollNow();
     fixture.nowMs = START_MS + 12_500_000;
     fixture.driver.run(fixture.log.applyRetention(fixture.nowMs, fixture.log.logEndOffset));
-    assert.deepEqual(told(fixture.records()), ["3 c=1"]);
+    assert.deepEqual(summarize(fixture.records()), ["3 c=1"]);
   });
 
   it("matches a simple model for random writes", () => {

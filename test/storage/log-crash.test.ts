@@ -37,7 +37,7 @@ class Promised {
   /** Everything below this offset must survive a kill. */
   writtenEnd = 0;
   /** Offset of a truncation in progress. Neither guarantee applies above it. */
-  cutAt = Infinity;
+  truncatedAt = Infinity;
   startMax = 0;
   recoveryPoint = 0;
   created = false;
@@ -79,7 +79,7 @@ class Promised {
     return { bytes, info: batchInfoAt(bytes) };
   }
 
-  cut(offset: number): void {
+  truncate(offset: number): void {
     this.batches = this.batches.filter(({ info }) => info.lastOffset < offset);
     const last = this.batches.findLast(({ info }) => info.producerId === 7);
     this.sequence = last === undefined ? 0 : last.info.lastSequence + 1;
@@ -158,12 +158,12 @@ function story(scene: Scene): void {
   if (!syncAll(scene, log, "sync")) return;
   if (!appendSome(scene, log, 4)) return;
 
-  const cutAt = log.logEndOffset - prng.between(0, 12);
-  promised.cutAt = cutAt;
-  promised.recoveryPoint = Math.min(promised.recoveryPoint, cutAt);
-  if (isOver(step(scene, finish(log.truncateTo(cutAt, promised.nowMs))))) return;
-  promised.cutAt = Infinity;
-  promised.cut(cutAt);
+  const truncatedAt = log.logEndOffset - prng.between(0, 12);
+  promised.truncatedAt = truncatedAt;
+  promised.recoveryPoint = Math.min(promised.recoveryPoint, truncatedAt);
+  if (isOver(step(scene, finish(log.truncateTo(truncatedAt, promised.nowMs))))) return;
+  promised.truncatedAt = Infinity;
+  promised.truncate(truncatedAt);
   promised.writtenEnd = log.logEndOffset;
   promised.durableEnd = Math.min(promised.durableEnd, log.logEndOffset);
   promised.recoveryPoint = Math.min(promised.recoveryPoint, log.logEndOffset);
@@ -208,11 +208,11 @@ function judge(driver: Driver, promised: Promised, prng: Prng, ending: Ending): 
   if (outcome?.ok === false && outcome.fault === "ENOENT" && !promised.created) return;
   assert.ok(outcome?.ok === true, JSON.stringify(outcome));
   const { log, report } = outcome.value;
-  for (const range of report.damaged) assert.ok(isUndecidable(promised, range), told(range));
+  for (const range of report.damaged) assert.ok(isUndecidable(promised, range), damageText(range));
   const promisedEnd = ending === "kill" ? promised.writtenEnd : promised.durableEnd;
   // Truncating inside a batch removes the whole batch.
-  const cutAt = promised.batches.find(({ info }) => info.lastOffset >= promised.cutAt);
-  const end = Math.min(promisedEnd, cutAt?.info.baseOffset ?? Infinity);
+  const truncatedAt = promised.batches.find(({ info }) => info.lastOffset >= promised.truncatedAt);
+  const end = Math.min(promisedEnd, truncatedAt?.info.baseOffset ?? Infinity);
   assert.ok(log.logEndOffset >= end, `ends at ${log.logEndOffset}, was promised ${end}`);
   assert.ok(log.logStartOffset <= promised.startMax, `starts at ${log.logStartOffset}`);
   if (report.damaged.length > 0) return;
@@ -239,7 +239,7 @@ function isUndecidable(promised: Promised, { fromOffset, fromPosition }: Damaged
   return tail > 0 && tail < 16 && fromOffset >= promised.durableEnd;
 }
 
-const told = (range: DamagedRange): string => `reported as damaged: ${JSON.stringify(range)}`;
+const damageText = (range: DamagedRange): string => `reported as damaged: ${JSON.stringify(range)}`;
 
 /** Checks that the epochs and producer states match the batches. */
 function judgeDerived(log: Log, batches: readonly Batch[]): void {
@@ -256,10 +256,10 @@ function judgeDerived(log: Log, batches: readonly Batch[]): void {
     known.map(({ epoch, startOffset }) => [epoch, startOffset]),
     epochs,
   );
-  const told = ({ producerId }: { producerId: number }): boolean => producerId === 7;
-  const expected = producers.describe(START_MS).filter(told);
+  const isProducer7 = ({ producerId }: { producerId: number }): boolean => producerId === 7;
+  const expected = producers.describe(START_MS).filter(isProducer7);
   if (expected.length > 0) {
-    assert.deepEqual(log.producers.describe(START_MS).filter(told), expected);
+    assert.deepEqual(log.producers.describe(START_MS).filter(isProducer7), expected);
   }
 }
 
@@ -295,7 +295,7 @@ function judgeTransactions(
 
 /** Checks that the log accepts writes and survives a clean restart. */
 function goOn(driver: Driver, log: Log, promised: Promised, prng: Prng): void {
-  promised.cut(log.logEndOffset);
+  promised.truncate(log.logEndOffset);
   assert.equal(promised.next(prng).info.baseOffset, log.logEndOffset);
   const scene = { driver, promised, prng };
   assert.ok(appendSome(scene, log, 3));

@@ -173,7 +173,7 @@ describe("a log with missing, empty, truncated or garbage derived files", () => 
   const damages: Record<string, (files: Files, path: string) => void> = {
     missing: (files, path) => files.remove(path),
     empty: (files, path) => files.put(path, new Uint8Array(0)),
-    cut: (files, path) => files.put(path, files.get(path).subarray(0, -3)),
+    truncated: (files, path) => files.put(path, files.get(path).subarray(0, -3)),
     "too long": (files, path) =>
       files.put(path, Buffer.concat([files.get(path), Buffer.from("x")])),
     garbage: (files, path) => files.put(path, new Prng(1).bytes(files.get(path).length)),

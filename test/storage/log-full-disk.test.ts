@@ -94,9 +94,9 @@ function everyOperation(refusal: Refusal): number {
   let faults = 0;
   for (let number = 0; ; number++) {
     try {
-      const told = run(benchOf(number), number, refusal);
-      faults += told.faults;
-      if (told.over) return faults;
+      const result = run(benchOf(number), number, refusal);
+      faults += result.faults;
+      if (result.over) return faults;
     } catch (error) {
       throw new Error(`${refusal.fault} from operation ${number} on`, { cause: error });
     }

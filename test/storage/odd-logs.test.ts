@@ -19,10 +19,10 @@ import { batchesOf, compact } from "../support/compaction-fixtures.ts";
 import { LogHarness } from "../support/log-harness.ts";
 import { directory, START_MS } from "../support/log-fixtures.ts";
 
-type Answer = readonly [timestamp: string, offset: string, found: string];
+type TimestampLookup = readonly [timestamp: string, offset: string, found: string];
 type OddLog = {
   readonly segments: readonly { baseOffset: number; hex: string; keptBytes: number }[];
-  readonly answers: readonly Answer[];
+  readonly answers: readonly TimestampLookup[];
 };
 
 const [LATEST, EARLIEST, MAX_TIMESTAMP] = ["-1", "-2", "-3"];
@@ -51,7 +51,7 @@ function fixtureWith(log: OddLog, settings: Partial<LogSettings> = {}): LogHarne
   return fixture;
 }
 
-function answerOf({ driver, log }: LogHarness, timestamp: string): Answer {
+function answerOf({ driver, log }: LogHarness, timestamp: string): TimestampLookup {
   if (timestamp === LATEST) return [timestamp, String(log.logEndOffset), "-1"];
   if (timestamp === EARLIEST) return [timestamp, String(log.logStartOffset), "-1"];
   const search =
@@ -66,7 +66,7 @@ function answerOf({ driver, log }: LogHarness, timestamp: string): Answer {
  * Corrects Kafka's answer. If a header claims a later timestamp than its records have, Kafka finds
  * nothing: it doesn't search later segments, and its max timestamp includes empty batches.
  */
-function fullAnswer({ driver, log }: LogHarness, answer: Answer): Answer {
+function fullAnswer({ driver, log }: LogHarness, answer: TimestampLookup): TimestampLookup {
   const [asked, offset] = answer;
   if (offset !== "-1") return answer;
   const batches = driver.run(batchesOf(log));

@@ -13,9 +13,9 @@ import { Gofka } from "../../src/library/index.ts";
 import type { Span } from "../../src/runtime/ports.ts";
 import { exportBounds, Exporter, otlpOf } from "../../src/tracing/exporter.ts";
 
-type Answer = (request: IncomingMessage, response: ServerResponse) => void;
+type Responder = (request: IncomingMessage, response: ServerResponse) => void;
 
-async function collector(answer: Answer) {
+async function collector(answer: Responder) {
   const bodies: string[] = [];
   const server = createServer((request, response) => {
     let body = "";

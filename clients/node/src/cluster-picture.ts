@@ -96,7 +96,7 @@ export class ClusterPicture {
   }
 
   /** Applies a leader hint, unless it's stale or the leader's address is unknown. */
-  heed(topic: string, index: number, { leader, endpoints }: LeaderHint): void {
+  applyLeaderHint(topic: string, index: number, { leader, endpoints }: LeaderHint): void {
     const { leaderId, leaderEpoch } = leader;
     const partitions = this.#topics.get(topic)?.partitions;
     const known = partitions?.get(index);

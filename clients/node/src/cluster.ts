@@ -130,8 +130,8 @@ export class Cluster {
   }
 
   /** Applies a leader hint from a broker that no longer leads the partition. */
-  heed(topic: string, index: number, hint: LeaderHint): void {
-    this.picture.heed(topic, index, hint);
+  applyLeaderHint(topic: string, index: number, hint: LeaderHint): void {
+    this.picture.applyLeaderHint(topic, index, hint);
   }
 
   /** Returns the error code from the topic's last metadata lookup, or undefined if it succeeded. */

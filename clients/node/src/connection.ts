@@ -369,7 +369,7 @@ export class ClientConnection {
     this.waiting.shift();
     if (next.timer !== undefined) this.ports.clock.stopTimer(next.timer);
     this.report(next, frame.byteLength);
-    this.pause.heed(value, this.ranges);
+    this.pause.applyThrottle(value, this.ranges);
     next.done(success(value));
     this.goOn();
   }

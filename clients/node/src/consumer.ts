@@ -49,7 +49,7 @@ export class Consumer implements AsyncIterable<ConsumedRecord> {
     this.closed = closed;
     this.fetcher = new Fetcher(cluster, options, (fetched) => this.take(fetched), {
       lastEpochOf: (topic, partition) => this.lastEpochs.get(`${topic}-${partition}`) ?? -1,
-      cut: (topic, partition, end) => this.cut(topic, partition, end),
+      truncated: (topic, partition, end) => this.truncated(topic, partition, end),
     });
     for (const { topic, partition, offset, until = Infinity } of assignments) {
       if (offset >= until) continue;
@@ -121,7 +121,7 @@ export class Consumer implements AsyncIterable<ConsumedRecord> {
    * Handles log truncation. A reader without an end offset continues at the truncation point;
    * others fail.
    */
-  private cut(topic: string, partition: number, end: LogEnd | undefined): void {
+  private truncated(topic: string, partition: number, end: LogEnd | undefined): void {
     const key = `${topic}-${partition}`;
     if (end !== undefined && this.open.get(key) === Infinity) {
       this.lastEpochs.set(key, end.leaderEpoch);

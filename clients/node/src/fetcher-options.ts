@@ -44,5 +44,5 @@ export type ReadPast = {
    * Called when the leader's log diverges from the records read, at `end`. Fetching stops until the
    * partition is assigned again.
    */
-  cut(topic: string, index: number, end: LogEnd | undefined): void;
+  truncated(topic: string, index: number, end: LogEnd | undefined): void;
 };

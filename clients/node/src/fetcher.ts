@@ -180,7 +180,7 @@ export class Fetcher {
     position.agreedEpoch = leaderEpoch;
     if (comparison.kind === "same") return;
     this.positions.delete(key);
-    this.past?.cut(topic, index, comparison.end);
+    this.past?.truncated(topic, index, comparison.end);
   }
 
   private fetchFrom(nodeId: number, positions: readonly Position[]): void {
@@ -275,7 +275,7 @@ export class Fetcher {
         if (!isRefused && this.takePartition(position, partition, asked)) continue;
         const { topic: itsTopic, index } = position;
         const hint = { leader: partition.currentLeader, endpoints: answer.nodeEndpoints };
-        this.cluster.heed(itsTopic, index, hint);
+        this.cluster.applyLeaderHint(itsTopic, index, hint);
         const isElsewhere = this.cluster.hasLaterLeader(itsTopic, index, asked.leaderEpoch);
         if (!isRefused && !isElsewhere) this.resting.add(position);
       }

@@ -18,7 +18,7 @@ export type IdentityEvents = {
 
 const api = { request: InitProducerIdRequest, response: InitProducerIdResponse };
 /** Permanent errors. */
-const hopeless: ReadonlySet<number> = new Set([
+const permanentErrors: ReadonlySet<number> = new Set([
   ErrorCode.CLUSTER_AUTHORIZATION_FAILED,
   ErrorCode.UNSUPPORTED_VERSION,
 ]);
@@ -52,7 +52,7 @@ export class IdentityRequest {
         return this.events.given({ producerId, producerEpoch });
       }
       const isFinal = outcome.ok
-        ? hopeless.has(outcome.value.errorCode)
+        ? permanentErrors.has(outcome.value.errorCode)
         : outcome.fault === "refused";
       if (!isFinal && this.isPatient() && !this.cluster.isClosed) {
         return this.cluster.backOff(3, () => this.events.again());

@@ -17,13 +17,13 @@ export type LogEnd = { readonly offset: number; readonly leaderEpoch: number };
 export type ReadPlace = Place & { readonly lastEpoch: number };
 
 /**
- * `cut` means the log was truncated before the read position. Its `end` is undefined if the
+ * `truncated` means the log was truncated before the read position. Its `end` is undefined if the
  * truncation point is unknown.
  */
 export type Comparison =
   | { readonly kind: "same" }
   | { readonly kind: "unknown" }
-  | { readonly kind: "cut"; readonly end: LogEnd | undefined };
+  | { readonly kind: "truncated"; readonly end: LogEnd | undefined };
 
 const api = { request: OffsetForLeaderEpochRequest, response: OffsetForLeaderEpochResponse };
 const A_CONSUMER = -1;
@@ -62,8 +62,10 @@ export function compareLogs(
       // Leave permanent errors for the fetch to report.
       if (errorCode !== ErrorCode.NONE)
         return describeError(errorCode).retriable ? undecided : same;
-      if (leaderEpoch < 0 || endOffset < 0) return { kind: "cut", end: undefined };
-      return endOffset >= offset ? same : { kind: "cut", end: { offset: endOffset, leaderEpoch } };
+      if (leaderEpoch < 0 || endOffset < 0) return { kind: "truncated", end: undefined };
+      return endOffset >= offset
+        ? same
+        : { kind: "truncated", end: { offset: endOffset, leaderEpoch } };
     });
   });
 }

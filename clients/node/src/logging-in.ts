@@ -36,7 +36,7 @@ export class LoggingIn {
   readonly #login: ClientLogin;
   readonly #timeoutMs: number;
   readonly #owner: LoginOwner;
-  #state: "none" | "due" | "underWay" | "over" = "none";
+  #state: "none" | "due" | "inProgress" | "over" = "none";
   #again: TimerHandle | undefined;
 
   constructor(clock: Clock, login: ClientLogin, timeoutMs: number, owner: LoginOwner) {
@@ -52,7 +52,7 @@ export class LoggingIn {
   }
 
   begin(): void {
-    this.#state = "underWay";
+    this.#state = "inProgress";
     const { mechanism } = this.#login;
     this.#owner.say(handshakeApi, { mechanism }, ({ errorCode, mechanisms }) => {
       if (errorCode === ErrorCode.NONE) return this.#talk(this.#login.begin(), undefined);

@@ -30,7 +30,7 @@ export class Pause {
   }
 
   /** Starts or extends the pause if the response has a throttle time. */
-  heed(answer: unknown, ranges: ReadonlyMap<number, Range> | undefined): void {
+  applyThrottle(answer: unknown, ranges: ReadonlyMap<number, Range> | undefined): void {
     if ((ranges?.get(PRODUCE)?.max ?? 0) < FROM_PRODUCE_VERSION) return;
     const { throttleTimeMs = 0 } = answer as { readonly throttleTimeMs?: number };
     if (throttleTimeMs <= 0) return;

@@ -347,7 +347,7 @@ export class Producer {
         if (batch.attempts !== attempt || batch.failed) return;
         const verdict = verdictOf(outcome, acks);
         const hint = verdict.kind === "retry" ? leaderHintOf(outcome) : undefined;
-        if (hint !== undefined) this.cluster.heed(topic, index, hint);
+        if (hint !== undefined) this.cluster.applyLeaderHint(topic, index, hint);
         this.settle(partition, batch, verdict);
       },
       { answered: acks !== 0 },
@@ -367,16 +367,16 @@ export class Producer {
     const isFirst = partition.inFlight[0] === batch;
     // All earlier batches were acknowledged, so a sequence gap means the log was truncated. None of
     // the later batches can be in it.
-    const isLogCut = isFirst && isOutOfOrder(verdict);
+    const isLogTruncated = isFirst && isOutOfOrder(verdict);
     partition.isKnown = verdict.kind === "taken";
-    if (isLogCut) {
+    if (isLogTruncated) {
       partition.identity = undefined;
       for (const each of [...partition.inFlight, ...partition.queued]) each.maybeTaken = false;
     }
     // A transaction that has lost records must fail.
     const isLost =
       this.transaction !== undefined &&
-      (isLogCut || (isFirst && isForgotten(verdict) && hasLost(partition, verdict)));
+      (isLogTruncated || (isFirst && isForgotten(verdict) && hasLost(partition, verdict)));
     if (isFirst && isForgotten(verdict)) this.restartSequences(partition);
     if (verdict.kind === "retry" && !isLost) {
       batch.maybeTaken ||= verdict.maybeTaken;

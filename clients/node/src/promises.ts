@@ -167,7 +167,7 @@ export class PromisingProducer {
   private readonly cluster: Cluster;
   private readonly producer: Producer;
   private readonly router: RecordRouter;
-  private readonly underWay = new Set<Promise<Sent>>();
+  private readonly inFlight = new Set<Promise<Sent>>();
 
   constructor(cluster: Cluster, options: ProducerOptions) {
     this.cluster = cluster;
@@ -182,15 +182,15 @@ export class PromisingProducer {
     const sent = deliveryOf(topic, (delivered) =>
       this.router.send(topic, record, delivered, partition),
     );
-    this.underWay.add(sent);
-    const forget = () => void this.underWay.delete(sent);
+    this.inFlight.add(sent);
+    const forget = () => void this.inFlight.delete(sent);
     sent.then(forget, forget);
     return sent;
   }
 
   /** Resolves once all records sent so far have succeeded or failed. */
   async flush(): Promise<void> {
-    await Promise.allSettled(this.underWay);
+    await Promise.allSettled(this.inFlight);
   }
 }
 

@@ -68,20 +68,20 @@ test("doesn't reuse idle connections to a broker that timed out", () => {
   second.brokers = first.brokers;
   const cluster = stage.cluster(first, { requestTimeoutMs: 5_000 });
   const outcomes: Outcome<unknown>[] = [];
-  const hear = (outcome: Outcome<unknown>): void => void outcomes.push(outcome);
-  cluster.refresh([], hear);
+  const collect = (outcome: Outcome<unknown>): void => void outcomes.push(outcome);
+  cluster.refresh([], collect);
   stage.until(() => outcomes.length === 1);
   for (let count = 2; count < 6; count++) {
     const api = { request: MetadataRequest, response: MetadataResponse };
     const body = { topics: [], allowAutoTopicCreation: false };
-    cluster.callBroker(1, api, body, hear, { slot: cluster.openSlot() });
+    cluster.callBroker(1, api, body, collect, { slot: cluster.openSlot() });
     stage.until(() => outcomes.length === count);
   }
   first.spoil = () => "silence";
-  cluster.refresh([], hear);
+  cluster.refresh([], collect);
   stage.until(() => outcomes.length === 6);
   assert.equal(outcomes[5]!.ok, false);
-  cluster.refresh([], hear);
+  cluster.refresh([], collect);
   stage.until(() => outcomes.length === 7, 1_000);
   assert.equal(outcomes[6]!.ok, true);
 });
@@ -96,9 +96,9 @@ test("ignores a leader with an older epoch, unless the topic was recreated", () 
   first.epochOf = () => 5;
   const cluster = stage.cluster(first);
   const leader = (names: readonly string[] | null): unknown => {
-    let isTold = false;
-    cluster.refresh(names, () => (isTold = true));
-    stage.until(() => isTold);
+    let isNotified = false;
+    cluster.refresh(names, () => (isNotified = true));
+    stage.until(() => isNotified);
     const { leaderId, leaderEpoch } = cluster.partition("t", 0)!;
     return { leaderId, leaderEpoch };
   };
@@ -155,11 +155,11 @@ test("finds a topic at another broker if the first one doesn't know it", () => {
   const [cutOff, other] = [stage.broker(1), stage.broker(2)];
   const brokers = [cutOff, other].map(({ nodeId, address }) => ({ nodeId, ...address }));
   other.addTopic("new", 1);
-  for (const isTold of [true, false]) {
+  for (const isNotified of [true, false]) {
     // If the broker doesn't list the other one, the bootstrap list does.
-    cutOff.brokers = isTold ? brokers : brokers.slice(0, 1);
+    cutOff.brokers = isNotified ? brokers : brokers.slice(0, 1);
     other.brokers = brokers;
-    const bootstrap = isTold ? [cutOff.address] : [cutOff.address, other.address];
+    const bootstrap = isNotified ? [cutOff.address] : [cutOff.address, other.address];
     const cluster = stage.cluster(cutOff, { bootstrap });
     for (let attempt = 0; attempt < 2; attempt++) {
       let isAnswered = false;

@@ -34,7 +34,7 @@ test("continues with the replacement records when following a log", async () => 
   const { partition, write, read } = staged();
   write("a", "b", "c", "d");
   assert.equal(await read(4), "abcd");
-  partition.cutTo(2);
+  partition.truncateTo(2);
   write("C", "D", "E");
   assert.equal(await read(3), "CDE");
 });
@@ -43,7 +43,7 @@ test("fails with LOG_TRUNCATION when reading a fixed range", async () => {
   const { partition, write, read } = staged(5);
   write("a", "b", "c", "d");
   assert.equal(await read(4), "abcd");
-  partition.cutTo(2);
+  partition.truncateTo(2);
   write("C", "D", "E");
   await assert.rejects(read(1), /LOG_TRUNCATION: the log of t-0 .* diverges at offset 2/);
 });

@@ -78,7 +78,7 @@ export class FakePartition {
   }
 
   /** Simulates a new leader whose log ends at `offset`. */
-  cutTo(offset: number): void {
+  truncateTo(offset: number): void {
     this.batches = this.batches.filter((batch) => b.nextOffsetOf(batch) <= offset);
     this.end = offset;
     this.leaderEpoch += 1;

@@ -201,12 +201,12 @@ function rememberingStage(partitions: number) {
     if (answer.leaderEpoch >= 0) epochs[index] = answer.leaderEpoch;
     return answer.nextOffset;
   };
-  const cuts: unknown[] = [];
+  const truncations: unknown[] = [];
   const fetcher = new Fetcher(cluster, { maxWaitMs: 400 }, take, {
     lastEpochOf: (_, index) => epochs[index]!,
-    cut: (_, index, end) => void cuts.push({ index, ...end }),
+    truncated: (_, index, end) => void truncations.push({ index, ...end }),
   });
-  return { stage, first, second, cluster, fetcher, epochs, read, cuts };
+  return { stage, first, second, cluster, fetcher, epochs, read, truncations };
 }
 
 test("checks many partitions for truncation in one request", () => {
@@ -224,7 +224,7 @@ test("checks many partitions for truncation in one request", () => {
 });
 
 test("checks late records from a former leader against the new leader's log", () => {
-  const { stage, first, second, cluster, fetcher, read, cuts } = rememberingStage(3);
+  const { stage, first, second, cluster, fetcher, read, truncations } = rememberingStage(3);
   first.leaderOf = (_, index) => (index === 1 ? 2 : 1);
   second.leaderOf = () => 2;
   fetcher.assign("t", 0, 0);
@@ -236,13 +236,13 @@ test("checks late records from a former leader against the new leader's log", ()
   own.leaderEpoch = 1;
   second.topics.get("t")![0] = own;
   const endpoints = second.brokers;
-  cluster.heed("t", 0, { leader: { leaderId: 2, leaderEpoch: 1 }, endpoints });
+  cluster.applyLeaderHint("t", 0, { leader: { leaderId: 2, leaderEpoch: 1 }, endpoints });
   fetcher.assign("t", 2, 0);
   first.partition("t", 0).append(batchOf("lost"));
   first.fetches.wake();
   stage.until(() => read.length > 0 || fetches(second).length > 2);
   stage.pass(1_000);
-  assert.deepEqual([read, cuts], [["lost"], [{ index: 0, offset: 0, leaderEpoch: 0 }]]);
+  assert.deepEqual([read, truncations], [["lost"], [{ index: 0, offset: 0, leaderEpoch: 0 }]]);
 });
 
 test("finds a leader that moved and a topic that is created later", () => {

@@ -74,7 +74,7 @@ test("falls back to the leader without an offset reset when the replica lags", (
   lagging.append(batchOf("a"));
   stage.until(() => read.length === 1);
   // The replica restarts with an empty log.
-  lagging.cutTo(0);
+  lagging.truncateTo(0);
   follower.epochOf = () => 0;
   write("b");
   stage.until(() => read.length === 2, 500);

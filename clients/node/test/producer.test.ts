@@ -185,7 +185,7 @@ test("settles each record once on a leader change without retries", () => {
   broker.spoil = ({ name }) => (name === "Produce" ? "silence" : undefined);
   for (let count = 0; count < 3; count++) send();
   stage.until(() => produced(broker).length === 4);
-  cluster.heed("t", 0, { leader: { leaderId: 1, leaderEpoch: 1 }, endpoints: [] });
+  cluster.applyLeaderHint("t", 0, { leader: { leaderId: 1, leaderEpoch: 1 }, endpoints: [] });
   send();
   stage.until(done);
   assert.deepEqual(
@@ -362,17 +362,17 @@ test("backs off when brokers keep redirecting to each other", () => {
   assert.equal(deliveries[0]!.kind, "unknown");
 });
 
-for (const isUnderWay of [false, true]) {
-  const which = isUnderWay ? "the in-flight batches" : "the next batches";
+for (const isInFlight of [false, true]) {
+  const which = isInFlight ? "the in-flight batches" : "the next batches";
   test(`after the log loses acknowledged records, writes ${which} once and in order`, () => {
     const { stage, broker, deliveries, send, done } = stageWith({ batchBytesMax: 1 });
     for (let i = 0; i < 3; i++) send();
     stage.until(done);
     // Simulate a power failure that loses the unflushed records.
-    broker.spoil = ({ name }) => (isUnderWay && name === "Produce" ? "reset after" : undefined);
+    broker.spoil = ({ name }) => (isInFlight && name === "Produce" ? "reset after" : undefined);
     for (let i = 0; i < 3; i++) send();
-    if (isUnderWay) stage.until(() => broker.partition("t", 0).end > 3);
-    broker.partition("t", 0).cutTo(1);
+    if (isInFlight) stage.until(() => broker.partition("t", 0).end > 3);
+    broker.partition("t", 0).truncateTo(1);
     broker.spoil = () => undefined;
     stage.until(done, 5_000);
     assert.deepEqual(broker.partition("t", 0).texts(), ["0", "3", "4", "5"]);
@@ -393,7 +393,7 @@ test("sends batches pending at a former leader to the new leader first", () => {
   broker.epochOf = second.epochOf = () => 1;
   broker.leaderOf = second.leaderOf = () => 2;
   const leader = { leaderId: 2, leaderEpoch: 1 };
-  cluster.heed("t", 0, { leader, endpoints: [{ nodeId: 2, ...second.address }] });
+  cluster.applyLeaderHint("t", 0, { leader, endpoints: [{ nodeId: 2, ...second.address }] });
   send();
   stage.until(done, 100);
   assert.deepEqual(second.partition("t", 0).texts(), ["0", "1"]);

@@ -120,7 +120,7 @@ test("gets a new epoch for the next transaction when transaction.version rises",
 test("fails one transaction without retrying when the log loses acknowledged records", () => {
   const { broker, transact } = stageWith(1);
   assert.deepEqual([transact("a", 0), transact("b", 0)], ["committed", "committed"]);
-  broker.partition("t", 0).cutTo(1);
+  broker.partition("t", 0).truncateTo(1);
   const produced = () => broker.received.filter(({ name }) => name === "Produce").length;
   const before = produced();
   const code = "OUT_OF_ORDER_SEQUENCE_NUMBER";

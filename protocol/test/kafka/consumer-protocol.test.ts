@@ -43,9 +43,13 @@ test("decodes the topics regardless of version and trailing bytes, if the user d
     for (const layout of [0, 1, 2, 3]) {
       const whole = written(named, layout, [0, 255, 9]);
       for (let end = 0; end <= whole.byteLength; end++) {
-        const told = attempt(() => decodeSubscribedTopics(whole.subarray(0, end)));
+        const decoded = attempt(() => decodeSubscribedTopics(whole.subarray(0, end)));
         const expected = end < needed ? undefined : topics;
-        assert.deepEqual(told, expected, `v${named} with the fields of v${layout}, ${end} bytes`);
+        assert.deepEqual(
+          decoded,
+          expected,
+          `v${named} with the fields of v${layout}, ${end} bytes`,
+        );
       }
     }
   }
@@ -71,8 +75,8 @@ test("rejects bytes that end within a field, and a negative version", () => {
   const ends = new Set([0, 1, 2, 3].map((layout) => written(3, layout).byteLength));
   const whole = written(3, 3);
   for (let end = 0; end <= whole.byteLength; end++) {
-    const told = attempt(() => decodeSubscription(whole.subarray(0, end)));
-    assert.equal(told !== undefined, ends.has(end), `${end} bytes`);
+    const decoded = attempt(() => decodeSubscription(whole.subarray(0, end)));
+    assert.equal(decoded !== undefined, ends.has(end), `${end} bytes`);
   }
   assert.equal(
     attempt(() => decodeSubscription(written(-1, 0))),

@@ -64,11 +64,11 @@ test("sends a partition its role, and again on every change", () => {
   const role = { leads: true, leaderEpoch: 0, partitionEpoch: 0, replicas, isr: [1, 2] };
   assert.deepEqual(settingsOf(it, ORDERS).role, { ...role, minInSync: 1 });
   it.change(leads(ORDERS, 2));
-  const told = (): Role => it.harness.take("configure").at(-1)!.args["role"] as Role;
-  assert.deepEqual(told(), { leads: false, leaderEpoch: 1, leaderId: 2, isInSync: true });
+  const lastRole = (): Role => it.harness.take("configure").at(-1)!.args["role"] as Role;
+  assert.deepEqual(lastRole(), { leads: false, leaderEpoch: 1, leaderId: 2, isInSync: true });
   it.answerAll();
   it.change(leads(ORDERS, -1));
-  assert.deepEqual(told(), { leads: false, leaderEpoch: 2, leaderId: -1, isInSync: true });
+  assert.deepEqual(lastRole(), { leads: false, leaderEpoch: 2, leaderId: -1, isInSync: true });
 });
 
 test("caps min.insync.replicas at the replication factor", () => {
@@ -131,8 +131,8 @@ test("replaces a transaction coordinator in each new leader epoch", () => {
   const epoch = (): unknown =>
     (it.harness.spawned("transaction-coordinator", key) as { leaderEpoch: number }).leaderEpoch;
   assert.equal(epoch(), 4);
-  const told = it.harness.take("coordinatorsMoved").map(({ args }) => args);
-  assert.deepEqual(told, [{ topicId: TRANSACTIONS, leaders: [1] }]);
+  const moves = it.harness.take("coordinatorsMoved").map(({ args }) => args);
+  assert.deepEqual(moves, [{ topicId: TRANSACTIONS, leaders: [1] }]);
 
   it.change(leads(TRANSACTIONS, 1));
   it.answerAll({ resign: {} });
@@ -190,7 +190,7 @@ test("sends broker changes to the replicator and the transaction link before the
   it.change(broker(2, 7));
   it.answerAll();
   const heard = it.harness.take("brokersKnown");
-  const told = new Map(heard.map(({ who, args }) => [who, args["brokers"]]));
+  const brokersByActor = new Map(heard.map(({ who, args }) => [who, args["brokers"]]));
   const known = (nodeId: number, brokerEpoch: number) => ({
     nodeId,
     host: `host-${nodeId}`,
@@ -200,7 +200,7 @@ test("sends broker changes to the replicator and the transaction link before the
   });
   const both = [known(1, 5), known(2, 7)];
   assert.deepEqual(
-    [...told],
+    [...brokersByActor],
     [
       ["replicator 0", both],
       ["transaction-link 0", both],

@@ -54,8 +54,8 @@ describe("AlterPartition", () => {
       alteration([[1, 1]], { index: 1 }),
     );
     assert.equal(errorCode, ErrorCode.NONE);
-    const told = partitions.map((each) => [each.errorCode, each.partitionEpoch, each.isr]);
-    assert.deepEqual(told, [
+    const answered = partitions.map((each) => [each.errorCode, each.partitionEpoch, each.isr]);
+    assert.deepEqual(answered, [
       [ErrorCode.NONE, 1, [1, 2]],
       [ErrorCode.NONE, 1, [1]],
     ]);
@@ -85,20 +85,23 @@ describe("AlterPartition", () => {
     for (const [code, members, others] of cases) {
       const context = stage();
       const { partitions } = alter(context, alteration(members, others));
-      const told = JSON.stringify([members, others]);
-      assert.equal(partitions[0]!.errorCode, ErrorCode[code], `${code}: ${told}`);
+      const label = JSON.stringify([members, others]);
+      assert.equal(partitions[0]!.errorCode, ErrorCode[code], `${code}: ${label}`);
       assert.equal(context.image.topicByName("a")!.partitions[0]!.partitionEpoch, 0);
     }
   });
 
   test("requires a broker epoch only for replicas that join the ISR", () => {
     const context = stage();
-    const unheard: Members = [
+    const unknownEpochs: Members = [
       [1, -1],
       [2, -1],
     ];
-    assert.equal(alter(context, alteration(unheard)).partitions[0]!.errorCode, ErrorCode.NONE);
-    const joining = alteration([...unheard, [3, -1]], { partitionEpoch: 1 });
+    assert.equal(
+      alter(context, alteration(unknownEpochs)).partitions[0]!.errorCode,
+      ErrorCode.NONE,
+    );
+    const joining = alteration([...unknownEpochs, [3, -1]], { partitionEpoch: 1 });
     const refused = alter(context, joining).partitions[0]!;
     assert.equal(refused.errorCode, ErrorCode.INELIGIBLE_REPLICA);
   });

@@ -14,15 +14,15 @@ function config(type: number, resource: string, name: string, value: string): Me
 }
 
 function listener() {
-  const heard: Readonly<Record<string, unknown>>[] = [];
+  const logged: Readonly<Record<string, unknown>>[] = [];
   const log = (_level: string, _event: string, fields?: Readonly<Record<string, unknown>>): void =>
-    void heard.push(fields ?? {});
+    void logged.push(fields ?? {});
   const started = settingsOf({ "log.flush.interval.ms": "700" }).config;
-  return { heard, warnings: new ConfigWarnings(1, started, { log }) };
+  return { logged, warnings: new ConfigWarnings(1, started, { log }) };
 }
 
 test("warns once about each invalid stored config, and names the value that applies instead", () => {
-  const { heard, warnings } = listener();
+  const { logged, warnings } = listener();
   const image = new MetadataImage();
   const records = [
     config(BROKER, "", "log.flush.interval.ms", "-1"),
@@ -36,10 +36,10 @@ test("warns once about each invalid stored config, and names the value that appl
   image.advance({ records, lastOffset: 6 });
   warnings.check(image, records.slice(0, 1));
   warnings.check(image, records);
-  const told = heard.map(({ resource, name, value, instead }) =>
+  const texts = logged.map(({ resource, name, value, instead }) =>
     [resource, name, value, "->", instead].join(" "),
   );
-  assert.deepEqual(told.sort(), [
+  assert.deepEqual(texts.sort(), [
     "all brokers log.flush.interval.ms -1 -> 700",
     "broker 1 listener.name.plaintext.ssl.keystore.password [hidden] -> [hidden]",
     "broker 1 max.connections 0 -> 2147483647",

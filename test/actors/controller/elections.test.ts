@@ -101,17 +101,20 @@ class Cluster {
 
   #check(at: number, old: PartitionRegistration, startedUncleanly: number | undefined): void {
     const now = this.partition(at);
-    const told = JSON.stringify({ at, old, now, acknowledged: this.#acknowledged[at] });
+    const label = JSON.stringify({ at, old, now, acknowledged: this.#acknowledged[at] });
     const elr = now.eligibleLeaderReplicas ?? [];
-    assert.ok(now.leader === -1 || now.isr.includes(now.leader), `a leader is in sync: ${told}`);
-    assert.ok(!elr.some((id) => now.isr.includes(id)), `no replica is in both sets: ${told}`);
-    assert.ok(now.leaderEpoch >= old.leaderEpoch && now.partitionEpoch >= old.partitionEpoch, told);
-    assert.ok(now === old || now.partitionEpoch > old.partitionEpoch, told);
-    assert.ok(now.leader === old.leader || now.leaderEpoch > old.leaderEpoch, told);
+    assert.ok(now.leader === -1 || now.isr.includes(now.leader), `a leader is in sync: ${label}`);
+    assert.ok(!elr.some((id) => now.isr.includes(id)), `no replica is in both sets: ${label}`);
+    assert.ok(
+      now.leaderEpoch >= old.leaderEpoch && now.partitionEpoch >= old.partitionEpoch,
+      label,
+    );
+    assert.ok(now === old || now.partitionEpoch > old.partitionEpoch, label);
+    assert.ok(now.leader === old.leader || now.leaderEpoch > old.leaderEpoch, label);
     const joined = now.isr.filter((id) => id !== now.leader && !old.isr.includes(id));
     const logs = this.#logs[at]!;
     const isComplete = joined.every((id) => logs.get(id)!.records >= this.#acknowledged[at]!);
-    assert.ok(isComplete, `a replica that joins the ISR has every acknowledged record: ${told}`);
+    assert.ok(isComplete, `a replica that joins the ISR has every acknowledged record: ${label}`);
     if (now.leader === old.leader || now.leader === -1) return;
     this.counts.elections += 1;
     const log = logs.get(now.leader)!;
@@ -123,7 +126,7 @@ class Cluster {
     if (log.records >= this.#acknowledged[at]!) return;
     // A second unclean election in a row is visible only in the ISR.
     const mayLack = isUnclean || now.leaderRecoveryState === 1;
-    assert.ok(mayLack && (isLastKnown || this.#isUncleanAllowed), `records are lost: ${told}`);
+    assert.ok(mayLack && (isLastKnown || this.#isUncleanAllowed), `records are lost: ${label}`);
     this.counts.unclean += 1;
     this.#acknowledged[at] = log.records;
   }
@@ -288,8 +291,8 @@ describe("elections", () => {
         all[key] += cluster.counts[key];
       }
     }
-    const told = JSON.stringify(all);
-    assert.ok(all.elections > 2_000 && all.unclean > 50 && all.acknowledged > 2_000, told);
-    assert.ok(all.restored > 100, told);
+    const label = JSON.stringify(all);
+    assert.ok(all.elections > 2_000 && all.unclean > 50 && all.acknowledged > 2_000, label);
+    assert.ok(all.restored > 100, label);
   });
 });

@@ -51,10 +51,10 @@ describe("messages between controllers", () => {
 
   test("produce the same errors as before when they're rejected or lost", () => {
     const nodes = new TwoControllers();
-    const told = samples.map(
+    const outcomes = samples.map(
       ([name, args]) => `${name} ${JSON.stringify(nodes.refusals(name, args))}`,
     );
-    const shown = told.map((line) => line.replaceAll(outcomeUnknown, "lost"));
+    const shown = outcomes.map((line) => line.replaceAll(outcomeUnknown, "lost"));
     assert.deepEqual(shown, linesOf("refusals.txt"));
   });
 

@@ -18,30 +18,30 @@ function stage(drawn = 0) {
     },
   };
   const forwarding = new Forwarding(out, { uint32: () => drawn });
-  const heard: unknown[] = [];
+  const received: unknown[] = [];
   const ask = (deadlineMs = 100): void =>
     forwarding.forward({
       name: "deleteTopics",
       args: { topics: [] },
       deadlineMs,
-      answered: (value, offset) => heard.push([value, offset]),
-      failed: (why) => heard.push(why),
+      answered: (value, offset) => received.push([value, offset]),
+      failed: (why) => received.push(why),
     });
-  return { forwarding, sent, heard, ask };
+  return { forwarding, sent, received, ask };
 }
 
 describe("requests to another controller", () => {
   test("go to the leader, and return with its metadata offset", () => {
-    const { forwarding, sent, heard, ask } = stage();
+    const { forwarding, sent, received, ask } = stage();
     forwarding.setLeader(2);
     ask();
     assert.deepEqual(sent, [{ nodeId: 2, message: ["ask", 1, "deleteTopics", { topics: [] }] }]);
     // A reply from another node is ignored.
     forwarding.receive(3, ["answer", 1, "forged", 7]);
-    assert.deepEqual(heard, []);
+    assert.deepEqual(received, []);
     forwarding.receive(2, ["answer", 1, { results: [] }, 41]);
     forwarding.receive(2, ["answer", 1, { results: [] }, 41]);
-    assert.deepEqual(heard, [[{ results: [] }, 41]]);
+    assert.deepEqual(received, [[{ results: [] }, 41]]);
     assert.equal(forwarding.size, 0);
   });
 
@@ -53,37 +53,37 @@ describe("requests to another controller", () => {
     }
     const answer = ({ sent }: typeof before) => ["answer", sent[0]!.message[1], "done", 41];
     after.forwarding.receive(2, answer(before));
-    assert.deepEqual(after.heard, []);
+    assert.deepEqual(after.received, []);
     after.forwarding.receive(2, answer(after));
-    assert.deepEqual(after.heard, [["done", 41]]);
+    assert.deepEqual(after.received, [["done", 41]]);
   });
 
   test("fail if there's no leader, or it rejects them, disconnects or times out", () => {
-    const { forwarding, heard, ask } = stage();
+    const { forwarding, received, ask } = stage();
     ask();
-    assert.deepEqual(heard.splice(0), ["noLeader"]);
+    assert.deepEqual(received.splice(0), ["noLeader"]);
     forwarding.setLeader(2);
     ask();
     forwarding.receive(2, ["refusal", 1]);
-    assert.deepEqual(heard.splice(0), ["noLeader"]);
+    assert.deepEqual(received.splice(0), ["noLeader"]);
     ask();
     forwarding.lost(3);
-    assert.deepEqual(heard, []);
+    assert.deepEqual(received, []);
     forwarding.lost(2);
-    assert.deepEqual(heard.splice(0), ["lost"]);
+    assert.deepEqual(received.splice(0), ["lost"]);
     ask();
-    assert.deepEqual(heard.splice(0), ["noLeader"], "nothing is sent to a disconnected node");
+    assert.deepEqual(received.splice(0), ["noLeader"], "nothing is sent to a disconnected node");
     forwarding.reached(2);
     ask();
     forwarding.failPendingExcept(2);
-    assert.deepEqual(heard, []);
+    assert.deepEqual(received, []);
     forwarding.failPendingExcept(3);
-    assert.deepEqual(heard.splice(0), ["lost"], "another leads");
+    assert.deepEqual(received.splice(0), ["lost"], "another leads");
     ask(100);
     forwarding.expire(99);
-    assert.deepEqual(heard, []);
+    assert.deepEqual(received, []);
     forwarding.expire(100);
-    assert.deepEqual(heard, ["timeout"]);
+    assert.deepEqual(received, ["timeout"]);
     assert.equal(forwarding.size, 0);
   });
 

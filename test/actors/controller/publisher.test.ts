@@ -9,12 +9,12 @@ import type { ReplyTo } from "../../../src/runtime/actor.ts";
 
 /** A publisher with an empty image, and the messages it sends to the workers. */
 function publishing(workerCount: number) {
-  const told: string[] = [];
+  const sent: string[] = [];
   const ready: string[] = [];
   const image = new MetadataImage();
   const out = {
     workerCount,
-    tell: (to: { key: string }, kind: string) => void told.push(`${kind} ${to.key}`),
+    tell: (to: { key: string }, kind: string) => void sent.push(`${kind} ${to.key}`),
     reply: (to: ReplyTo<Ready>) => void ready.push(String(to.callId)),
   };
   const publisher = new Publisher(out as never, image, () => true);
@@ -22,7 +22,7 @@ function publishing(workerCount: number) {
     image.advance({ records: [], lastOffset });
     publisher.moved({ records: [], lastOffset });
   };
-  return { publisher, move, ready, took: () => told.splice(0) };
+  return { publisher, move, ready, took: () => sent.splice(0) };
 }
 
 describe("publisher", () => {

@@ -221,24 +221,26 @@ class Stage {
   }
 
   /** The log directory replies immediately. */
-  private hear(): readonly Heard[] {
+  private takeMessages(): readonly Heard[] {
     const heard = this.harness.take();
     const asked = heard.findIndex(({ message }) => message === "scanForImport");
     if (asked === -1) return heard;
     const [{ replyTo }] = heard.splice(asked, 1) as [Heard];
     this.harness.act((out) => out.reply(replyTo!, success(this.scan)));
-    return [...heard, ...this.hear()];
+    return [...heard, ...this.takeMessages()];
   }
 
   /** Collects the messages to the Raft node and the broker, and the replies to clients. */
   private listen(): void {
-    for (const heard of this.hear()) {
+    for (const heard of this.takeMessages()) {
       const { who, message, args } = heard;
       if (message === "propose") {
         const { records, term } = args as { records: Uint8Array[]; term: number };
         this.proposals.push({ heard, records });
         this.noteEpoch(records);
-        this.out.push(`propose term=${term}: ${records.map((bytes) => told(bytes)).join(", ")}`);
+        this.out.push(
+          `propose term=${term}: ${records.map((bytes) => recordText(bytes)).join(", ")}`,
+        );
       } else if (message === "confirm") {
         this.confirms.push(heard);
         this.out.push(`confirm term=${String(args["term"])}`);
@@ -299,7 +301,7 @@ function configsOf(text: string): Record<string, string> {
   return Object.fromEntries(pairs.map((pair) => pair.split("~") as [string, string]));
 }
 
-function told(bytes: Uint8Array): string {
+function recordText(bytes: Uint8Array): string {
   return shown(decodeMetadataRecord(bytes) as MetadataRecord);
 }
 

@@ -33,7 +33,7 @@ class Node {
   constructor(nodeId: number) {
     const out = {
       tell: (_to: unknown, message: string, args: Readonly<Record<string, unknown>>) =>
-        this.#told(message, args),
+        this.#onMessage(message, args),
       ask: (to: { kind: string }, message: string, args: unknown, options: AskOptions) =>
         this.#asked(to.kind, message, args, options),
       pass: (_to: unknown, message: string, _args: unknown, replyTo: ReplyTo<unknown>) =>
@@ -95,7 +95,7 @@ class Node {
     this.#run();
   }
 
-  hear(nodeId: number, bytes: Uint8Array): void {
+  receive(nodeId: number, bytes: Uint8Array): void {
     const message = unpackWithBlobs(bytes, []);
     this.tell("peerMessage", { nodeId, directoryId: null, message });
   }
@@ -110,7 +110,7 @@ class Node {
   }
 
   /** The worker's broker applies each image immediately. */
-  #told(message: string, args: Readonly<Record<string, unknown>>): void {
+  #onMessage(message: string, args: Readonly<Record<string, unknown>>): void {
     if (message !== "imageReplaced" && message !== "imageChanged") return;
     this.published.push(message);
     const { lastOffset: offset } = (args["image"] ?? args["delta"]) as { lastOffset: number };
@@ -179,22 +179,22 @@ export class TwoControllers {
   ask(message: string, args: unknown): { readonly asked: Uint8Array; readonly answer: Uint8Array } {
     this.follower.ask(message, args, () => {});
     const asked = this.follower.sent.pop()!;
-    this.leader.hear(2, asked);
+    this.leader.receive(2, asked);
     return { asked, answer: this.leader.sent.pop()! };
   }
 
   /** Returns the client's reply if the leader rejects the request, and if the leader is lost. */
   refusals(message: string, args: unknown): { readonly refused: unknown; readonly lost: unknown } {
-    let told: unknown;
-    const ask = (): void => this.follower.ask(message, args, (value) => void (told = value));
+    let answer: unknown;
+    const ask = (): void => this.follower.ask(message, args, (value) => void (answer = value));
     ask();
     const [, id] = unpackWithBlobs(this.follower.sent.pop()!, []) as [string, number];
     const refusal = ["refusal", id];
     this.follower.tell("peerMessage", { nodeId: 1, directoryId: null, message: refusal });
-    const refused = told;
+    const refused = answer;
     ask();
     this.follower.tell("peerClosed", { nodeId: 1, detail: "" });
-    const lost = told;
+    const lost = answer;
     this.follower.tell("peerOpened", { nodeId: 1, directoryId: null });
     return { refused, lost };
   }

@@ -48,7 +48,7 @@ test("doesn't wait for records that a newly elected follower is still truncating
   const follower = { leads: false as const, leaderEpoch: 1, leaderId: 2, isInSync: true };
   harness.tell(partition, "configure", { config, role: follower });
   harness.disk.hold(() => true);
-  const cut = harness.ask(partition, "truncate", {
+  const truncation = harness.ask(partition, "truncate", {
     leaderEpoch: 1,
     at: { endOffset: 2, lastEpoch: 0 },
     divergingEpoch: { epoch: 0, endOffset: 1 },
@@ -59,7 +59,7 @@ test("doesn't wait for records that a newly elected follower is still truncating
   const elected = refTo<CountingProtocol>(countingCoordinatorActor.kind, "1");
   const count = () => harness.ask(elected, "add", { id: "a", by: 0 }).value;
   assert.deepEqual(count(), refused(ErrorCode.COORDINATOR_LOAD_IN_PROGRESS));
-  assert.equal(cut.answered, false);
+  assert.equal(truncation.answered, false);
   harness.disk.open();
   harness.answer("writeCheckpoints", success(null));
   harness.advance(1_000);

@@ -34,13 +34,13 @@ test("a commit that can't be stored has no effect", () => {
   stage.commit({ "t-0": 5 });
   stage.isHeld = true;
   const { NOT_COORDINATOR, COORDINATOR_NOT_AVAILABLE } = ErrorCode;
-  const told = [
+  const cases = [
     [ErrorCode.NOT_ENOUGH_REPLICAS, COORDINATOR_NOT_AVAILABLE],
     [ErrorCode.KAFKA_STORAGE_ERROR, NOT_COORDINATOR],
     [ErrorCode.MESSAGE_TOO_LARGE, ErrorCode.INVALID_COMMIT_OFFSET_SIZE],
     [ErrorCode.INVALID_RECORD, ErrorCode.UNKNOWN_SERVER_ERROR],
   ] as const;
-  for (const [answered, expected] of told) {
+  for (const [answered, expected] of cases) {
     const committing = stage.commit({ "t-0": 6 });
     stage.settle(answered);
     assert.equal(refusalOf(committing), expected);

@@ -134,13 +134,14 @@ test("keeps events in memory while the disk is full, and warns once", () => {
   stage.write();
   stage.note(led(20, 2));
   stage.write();
-  const told = (): number => stage.harness.logged.filter(({ level }) => level === "warn").length;
-  assert.equal(told(), 1);
+  const warningCount = (): number =>
+    stage.harness.logged.filter(({ level }) => level === "warn").length;
+  assert.equal(warningCount(), 1);
   assert.deepEqual(stage.times(), [10, 20]);
   stage.harness.advance(10_000);
   assert.deepEqual(stage.times(), [10, 20]);
   assert.equal(stage.harness.disk.requests.filter((each) => each.startsWith("write")).length, 3);
-  assert.equal(told(), 1);
+  assert.equal(warningCount(), 1);
   assert.equal(stage.harness.stopNodeReason, undefined);
 });
 

@@ -49,7 +49,7 @@ function dieAt(disk: SimDisk, operation: number): void {
 }
 
 test("a reported directory identity survives a power failure, wherever the previous run crashed", () => {
-  let told = 0;
+  let unanswered = 0;
   for (let seed = 1; seed <= SEEDS; seed++) {
     for (let operation = 0; operation < 12; operation++) {
       const disk = new SimDisk(new Prng(seed, `disk ${operation}`));
@@ -60,10 +60,10 @@ test("a reported directory identity survives a power failure, wherever the previ
       const second = live(disk, seed + 1000);
       assert.ok(second !== undefined);
       if (first !== undefined) assert.deepEqual(second, first);
-      else told += 1;
+      else unanswered += 1;
       disk.powerCut();
       assert.deepEqual(live(disk, seed + 2000), second, `seed ${seed}, dead at ${operation}`);
     }
   }
-  assert.ok(told > SEEDS, "most runs die before they reply");
+  assert.ok(unanswered > SEEDS, "most runs die before they reply");
 });

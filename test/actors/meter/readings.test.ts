@@ -83,7 +83,7 @@ function rowsOf(reading: PartitionsReading) {
 
 function read(cluster: SimCluster, nodeId: number): NodeReport {
   let report: NodeReport | undefined;
-  cluster.node(nodeId).read((told) => (report = told));
+  cluster.node(nodeId).read((reported) => (report = reported));
   cluster.until("the node has reported", () => report !== undefined);
   return report!;
 }
@@ -120,8 +120,8 @@ describe("a cluster's reports", () => {
   });
 
   it("include a group's lag in partitions on other nodes", () => {
-    const groups = reports.flatMap(({ nodeId, groups: told }) =>
-      told.flatMap((each) => groupRows(each).map((row) => ({ ...row, nodeId }))),
+    const groups = reports.flatMap(({ nodeId, groups: reported }) =>
+      reported.flatMap((each) => groupRows(each).map((row) => ({ ...row, nodeId }))),
     );
     assert.deepEqual(
       groups.toSorted((a, b) => a.partition - b.partition),
@@ -163,8 +163,8 @@ describe("a cluster's reports", () => {
       const { topics } = cluster.ask(cluster.client(nodeId), deleteApi, body);
       assert.equal(topics[0]!.partitions[0]!.errorCode, 0);
     }
-    const [told] = read(cluster, coordinator).groups;
-    const lags = groupRows(told!).map(({ lag }) => lag);
+    const [reported] = read(cluster, coordinator).groups;
+    const lags = groupRows(reported!).map(({ lag }) => lag);
     assert.deepEqual(
       lags,
       Array.from({ length: NODES }, () => RECORDS - logStart),
@@ -175,8 +175,8 @@ describe("a cluster's reports", () => {
     const gone = (coordinator % NODES) + 1;
     cluster.node(gone).staysDown = true;
     cluster.node(gone).kill();
-    const [told] = read(cluster, coordinator).groups;
-    const lags = groupRows(told!).map(({ partition, lag }) => [partition, lag < 0]);
+    const [reported] = read(cluster, coordinator).groups;
+    const lags = groupRows(reported!).map(({ partition, lag }) => [partition, lag < 0]);
     assert.equal(lags.filter(([, isUnknown]) => isUnknown).length, 1);
   });
 });

@@ -313,11 +313,11 @@ test("marks a damaged log as uncleanable, logs that once, and keeps serving it",
   assert.ok(!ended.ok && ended.fault === "corrupt", JSON.stringify(ended));
   assert.deepEqual(cleanable(stage), NOT_DUE);
   assert.ok(!through(stage, askToCompact(stage)).ok);
-  const told = stage.harness.logged.filter(
+  const lines = stage.harness.logged.filter(
     ({ event }) =>
       event === "log compaction failed and is disabled for this partition until the node restarts",
   );
-  assert.equal(told.length, 1);
+  assert.equal(lines.length, 1);
   assert.equal(put(stage, "a", "5"), 4);
   assert.ok(stage.fetch(4).records.length > 0);
 });

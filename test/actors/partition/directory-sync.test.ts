@@ -55,8 +55,8 @@ test("retention deletes one segment at a time without blocking appends", () => {
   assert.equal(stage.listOffset(-2).offset, 2);
   stage.harness.disk.open();
   assert.equal(stage.listOffset(-2).offset, 3);
-  const told = stage.harness.logged.filter(({ event }) => event === "old segments deleted");
-  assert.equal(told.length, 1);
+  const lines = stage.harness.logged.filter(({ event }) => event === "old segments deleted");
+  assert.equal(lines.length, 1);
 });
 
 test("retention doesn't rewrite the leader epoch file", () => {

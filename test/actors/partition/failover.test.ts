@@ -54,8 +54,8 @@ describe("an acknowledged record", () => {
     }
     const divergingEpoch = { epoch: 0, endOffset: 0 };
     const at = set.positionOf(3);
-    const cut = { leaderEpoch: 0, at, divergingEpoch, startAt: null };
-    assert.equal(set.ask(3, "truncate", cut).value.errorCode, ErrorCode.FENCED_LEADER_EPOCH);
+    const truncation = { leaderEpoch: 0, at, divergingEpoch, startAt: null };
+    assert.equal(set.ask(3, "truncate", truncation).value.errorCode, ErrorCode.FENCED_LEADER_EPOCH);
     assert.deepEqual(set.bytesOf(3), before);
   });
 });
@@ -67,11 +67,11 @@ describe("diverged logs", () => {
     set.copy(3);
     set.elect(2, [2, 3]);
     const produced = set.produce(["kept"]);
-    const cut = set.take(3);
-    set.given(3, cut);
+    const batches = set.take(3);
+    set.given(3, batches);
     set.copy(3);
     assert.equal(produced.answered, true);
-    assert.equal(set.give(3, cut).value.errorCode, ErrorCode.OFFSET_OUT_OF_RANGE);
+    assert.equal(set.give(3, batches).value.errorCode, ErrorCode.OFFSET_OUT_OF_RANGE);
     set.assertSameLogs(2, 3);
   });
 
@@ -173,10 +173,15 @@ test("accept no appends after a truncation until the checkpoint files are rewrit
   const { divergingEpoch } = reply;
   assert.notEqual(divergingEpoch, null);
   const node = set.node(1);
-  const cut = node.ask(partition, "truncate", { leaderEpoch, at, divergingEpoch, startAt: null });
+  const truncation = node.ask(partition, "truncate", {
+    leaderEpoch,
+    at,
+    divergingEpoch,
+    startAt: null,
+  });
   const full = { ok: false, fault: "ENOSPC", detail: "full" };
   node.answer("writeCheckpoints", full);
-  assert.equal(cut.value.errorCode, ErrorCode.KAFKA_STORAGE_ERROR);
+  assert.equal(truncation.value.errorCode, ErrorCode.KAFKA_STORAGE_ERROR);
   // Produce requests must wait too once it becomes the leader.
   set.elect(1);
   const produced = set.produce(["new"], { acks: 1 });
@@ -198,8 +203,11 @@ test("resume after a truncation on a full disk once the leader epochs can be wri
   const node = set.node(1);
   node.disk.failNext("write", "ENOSPC", 2);
   const args = { leaderEpoch, at, divergingEpoch: reply.divergingEpoch, startAt: null };
-  const cut = node.ask(partition, "truncate", args);
-  assert.deepEqual([cut.value.errorCode, cut.value.endOffset], [ErrorCode.KAFKA_STORAGE_ERROR, 0]);
+  const truncation = node.ask(partition, "truncate", args);
+  assert.deepEqual(
+    [truncation.value.errorCode, truncation.value.endOffset],
+    [ErrorCode.KAFKA_STORAGE_ERROR, 0],
+  );
   set.elect(1);
   const produced = set.produce(["new"], { acks: 1 });
   node.answer("writeCheckpoints", { ok: true, value: null });
@@ -241,11 +249,11 @@ describe("a role change", () => {
     set.node(1).take();
     set.elect(2);
     assert.equal(all.value.errorCode, NOT_LEADER);
-    const told = set
+    const reported = set
       .node(1)
       .take()
       .map(({ message, args }) => [message, args["errorCode"]]);
-    assert.deepEqual(told, [
+    assert.deepEqual(reported, [
       ["partitionReadable", NOT_LEADER],
       ["logGrown", NOT_LEADER],
     ]);

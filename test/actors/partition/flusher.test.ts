@@ -198,8 +198,8 @@ test("rolls back a batch on a full disk, keeps serving reads, and accepts later 
   assert.equal(stage.produced(["c"], { ...options, baseSequence: 0 }), 1);
   assert.deepEqual(Stage.batches(stage.fetch(0)), [0, 1]);
   assert.deepEqual(Stage.batches(stage.restart().fetch(0)), [0, 1]);
-  const told = stage.harness.logged.filter(({ level }) => level === "error");
-  assert.equal(told.length, 1);
+  const errors = stage.harness.logged.filter(({ level }) => level === "error");
+  assert.equal(errors.length, 1);
 });
 
 test("applies a new flush policy at once, including to batches that are waiting", () => {

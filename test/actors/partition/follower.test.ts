@@ -149,8 +149,8 @@ describe("a follower with a damaged batch", () => {
       set.spoil(2, places[1]! + 65);
       set.start(2, { recoveryPoint });
       assert.equal(set.positionOf(2).endOffset, 1);
-      const told = set.node(2).take("replicaFailed").length;
-      assert.equal(told, recoveryPoint === 0 ? 0 : 1, "it must give up its eligibility");
+      const reports = set.node(2).take("replicaFailed").length;
+      assert.equal(reports, recoveryPoint === 0 ? 0 : 1, "it must give up its eligibility");
       set.copyAll();
       set.assertSameLogs(1, 2, 3);
       assert.deepEqual(new Set(set.isr), new Set([1, 2, 3]));

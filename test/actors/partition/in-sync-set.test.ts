@@ -251,13 +251,13 @@ describe("min.insync.replicas", () => {
 
 describe("a leader ignores a report", () => {
   const at = { brokerEpoch: 1, leaderEpoch: 0, endOffset: 1, logStartOffset: 0 };
-  const told = (set: ReplicaSet, more: Partial<typeof at> & { brokerId: number }): void =>
+  const reportProgress = (set: ReplicaSet, more: Partial<typeof at> & { brokerId: number }): void =>
     set.node(1).tell(partition, "replicaAt", { ...at, ...more });
 
   test("past its own log end, and logs one warning", () => {
     const set = new ReplicaSet({ isr: [1, 2] });
     const produced = set.produce(["a"]);
-    told(set, { brokerId: 2, endOffset: 7 });
+    reportProgress(set, { brokerId: 2, endOffset: 7 });
     assert.equal(produced.answered, false);
     const warned = set.node(1).logged.filter(({ level }) => level === "warn");
     assert.equal(warned.length, 1);
@@ -266,12 +266,12 @@ describe("a leader ignores a report", () => {
   test("from a broker that isn't a replica, an old broker epoch, or another leader epoch", () => {
     const set = new ReplicaSet({ isr: [1, 2] });
     const produced = set.produce(["a"]);
-    told(set, { brokerId: 9 });
-    told(set, { brokerId: 2, leaderEpoch: 1 });
-    told(set, { brokerId: 2, brokerEpoch: 5, endOffset: 0 });
-    told(set, { brokerId: 2, brokerEpoch: 4 });
+    reportProgress(set, { brokerId: 9 });
+    reportProgress(set, { brokerId: 2, leaderEpoch: 1 });
+    reportProgress(set, { brokerId: 2, brokerEpoch: 5, endOffset: 0 });
+    reportProgress(set, { brokerId: 2, brokerEpoch: 4 });
     assert.equal(produced.answered, false);
-    told(set, { brokerId: 2, brokerEpoch: 5 });
+    reportProgress(set, { brokerId: 2, brokerEpoch: 5 });
     assert.equal(produced.answered, true);
   });
 });

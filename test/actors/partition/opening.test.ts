@@ -130,8 +130,8 @@ test("truncates a torn tail and logs it", () => {
   const crashed = stage.restart();
   assert.deepEqual(Stage.batches(crashed.fetch(0)), [0]);
   assert.equal(crashed.listOffset(-1).offset, 2);
-  const told = crashed.harness.logged.find(({ event }) => event === "log recovered");
-  assert.equal(told?.fields["tornBytes"], 40);
+  const line = crashed.harness.logged.find(({ event }) => event === "log recovered");
+  assert.equal(line?.fields["tornBytes"], 40);
 });
 
 test("keeps and logs damage that is followed by whole batches, and reads around it", () => {

@@ -126,23 +126,23 @@ describe("last stable offset", () => {
       const watcher = frontDoorRef(1);
       stage.harness.tell(partition, "watch", { watcher, readCommitted, afterOffset: 0 });
     }
-    const told = (): unknown[] =>
+    const notices = (): unknown[] =>
       stage.harness
         .take("partitionReadable")
         .map(({ args }) => [args["readCommitted"], args["fetchableEnd"], args["bytes"] !== 0]);
     begin(stage, 0);
     // There's nothing to wake up for, but the next response needs the new high watermark.
-    assert.deepEqual(told(), [
+    assert.deepEqual(notices(), [
       [true, 0, false],
       [false, 1, true],
     ]);
     stage.produced(["plain"]);
-    assert.deepEqual(told(), [
+    assert.deepEqual(notices(), [
       [true, 0, false],
       [false, 2, true],
     ]);
     end(stage, true);
-    assert.deepEqual(told(), [
+    assert.deepEqual(notices(), [
       [true, 3, true],
       [false, 3, true],
     ]);
@@ -379,8 +379,10 @@ describe("an abandoned transaction", () => {
     end(stage, false, { coordinatorEpoch: 0 });
     stage.harness.answer("writeMarkers", { errorCodes: [0] });
     assert.equal(stage.fetch(0).lastStableOffset, 2);
-    const told = stage.harness.logged.filter(({ event }) => event.includes("no coordinator knows"));
-    assert.equal(told.length, 1);
+    const lines = stage.harness.logged.filter(({ event }) =>
+      event.includes("no coordinator knows"),
+    );
+    assert.equal(lines.length, 1);
   });
 
   test("is checked again while its state is uncertain", () => {

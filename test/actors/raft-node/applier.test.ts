@@ -11,29 +11,33 @@ const value = new Uint8Array([1]);
 
 /** Delivers one entry from a log whose successive reads return these bytes. */
 function deliver(...reads: Uint8Array[]) {
-  const told: unknown[] = [];
+  const delivered: unknown[] = [];
   const log = {
     *read() {
       return reads.shift() ?? nothing;
     },
   } as unknown as Log;
-  const applier = new Applier({ tell: (...said: unknown[]) => void told.push(said[2]) }, log, null);
+  const applier = new Applier(
+    { tell: (...said: unknown[]) => void delivered.push(said[2]) },
+    log,
+    null,
+  );
   applier.commit(1);
-  return { outcome: driverOver(memoryDisk()).try(applier.run()), told };
+  return { outcome: driverOver(memoryDisk()).try(applier.run()), delivered };
 }
 
 describe("the applier", () => {
   it("reads again if the log was truncated during a read", () => {
-    const { outcome, told } = deliver(nothing, buildBatch([{ value, timestampMs: 0 }]));
+    const { outcome, delivered } = deliver(nothing, buildBatch([{ value, timestampMs: 0 }]));
     assert.equal(outcome?.ok, true);
-    assert.deepEqual(told, [
+    assert.deepEqual(delivered, [
       { snapshot: false, entries: [{ offset: 0, record: value }], lastOffset: 0 },
     ]);
   });
 
   it("reports corruption if a committed entry is missing", () => {
-    const { outcome, told } = deliver();
+    const { outcome, delivered } = deliver();
     assert.equal(outcome?.ok === false && outcome.fault, "corrupt");
-    assert.deepEqual(told, []);
+    assert.deepEqual(delivered, []);
   });
 });

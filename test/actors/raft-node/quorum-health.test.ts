@@ -23,13 +23,19 @@ function leader(durable = 10): RaftState {
   } as unknown as RaftState;
 }
 
-function told(): { health: QuorumHealth; lines: unknown[][] } {
+function loggingHealth(): { health: QuorumHealth; lines: unknown[][] } {
   const lines: unknown[][] = [];
   const out = { log: (...line: unknown[]) => void lines.push(line) };
   return { health: new QuorumHealth(out as never, TIMEOUT_MS), lines };
 }
 
-function hear(times: FollowerTimes, raft: RaftState, from: number, end: number, nowMs: number) {
+function recordResponse(
+  times: FollowerTimes,
+  raft: RaftState,
+  from: number,
+  end: number,
+  nowMs: number,
+) {
   const message = {
     kind: "appendReply",
     term: 4,
@@ -45,7 +51,7 @@ const SINCE_MS = Date.UTC(2030, 0, 1);
 
 describe("quorum health", () => {
   it("is logged only when it changes", () => {
-    const { health, lines } = told();
+    const { health, lines } = loggingHealth();
     const times = new FollowerTimes();
     const raft = leader();
     assert.equal(health.leaderSinceMs, -1);
@@ -53,8 +59,8 @@ describe("quorum health", () => {
     assert.equal(health.leaderSinceMs, SINCE_MS);
     for (let second = 1; second <= 10; second++) {
       const nowMs = SINCE_MS + 1000 * second;
-      hear(times, raft, 2, 10, nowMs);
-      if (second <= 5) hear(times, raft, 3, 10, nowMs);
+      recordResponse(times, raft, 2, 10, nowMs);
+      if (second <= 5) recordResponse(times, raft, 3, 10, nowMs);
       health.check(raft, times, nowMs);
       health.check(raft, times, nowMs + 10);
     }
@@ -75,13 +81,13 @@ describe("quorum health", () => {
   });
 
   it("names voters that respond but lag", () => {
-    const { health, lines } = told();
+    const { health, lines } = loggingHealth();
     const times = new FollowerTimes();
     const raft = leader(4);
     for (let second = 0; second <= 4; second++) {
       const nowMs = SINCE_MS + 1000 * second;
-      hear(times, raft, 2, 10, nowMs);
-      hear(times, raft, 3, 4, nowMs);
+      recordResponse(times, raft, 2, 10, nowMs);
+      recordResponse(times, raft, 3, 4, nowMs);
       health.check(raft, times, nowMs);
     }
     assert.equal(lines.length, 1);
@@ -94,14 +100,14 @@ describe("quorum health", () => {
   });
 
   it("names voters whose new disk has no vote yet", () => {
-    const { health, lines } = told();
+    const { health, lines } = loggingHealth();
     const times = new FollowerTimes();
     const raft = leader();
     const { voters } = raft.voterHistory.latest;
     Object.assign(voters[2]!, { directoryId: "lost" });
     for (let second = 0; second <= 4; second++) {
       const nowMs = SINCE_MS + 1000 * second;
-      for (const nodeId of [2, 3]) hear(times, raft, nodeId, 10, nowMs);
+      for (const nodeId of [2, 3]) recordResponse(times, raft, nodeId, 10, nowMs);
       health.check(raft, times, nowMs);
     }
     assert.equal(lines.length, 1);
@@ -111,7 +117,7 @@ describe("quorum health", () => {
   });
 
   it("resets with a new leader, and a follower tracks only since when it has led", () => {
-    const { health, lines } = told();
+    const { health, lines } = loggingHealth();
     const times = new FollowerTimes();
     health.check(leader(), times, SINCE_MS);
     const other = { ...leader(), leaderId: 2, term: 5, role: { name: "follower" } };

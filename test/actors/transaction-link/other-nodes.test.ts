@@ -79,11 +79,11 @@ describe("links of two nodes", () => {
     stage.nodes.answer(2, 0, 41, [ErrorCode.NONE]);
     stage.nodes.answer(2, 1, 42, [ErrorCode.NONE]);
     stage.turn();
-    const told = stage.sent.map(({ workerIndex, message }) => [
+    const routed = stage.sent.map(({ workerIndex, message }) => [
       workerIndex,
       (message as readonly (readonly unknown[])[]).map(([, id]) => id),
     ]);
-    assert.deepEqual(told, [
+    assert.deepEqual(routed, [
       [0, [41]],
       [1, [40, 42]],
     ]);

@@ -290,8 +290,8 @@ export class Side {
     for (let attempt = 0; attempt < 200; attempt++) {
       const body = { replicaId: -1, topics: [{ name, partitions }] };
       const { topics } = await this.#must("ListOffsets", body);
-      const [told] = topics as { partitions: { errorCode: number }[] }[];
-      if (told!.partitions.every(({ errorCode }) => errorCode === 0)) return;
+      const [firstTopic] = topics as { partitions: { errorCode: number }[] }[];
+      if (firstTopic!.partitions.every(({ errorCode }) => errorCode === 0)) return;
       await sleep(10);
     }
     throw new Error(`${this.name}: ${name} has no leader`);
@@ -301,8 +301,8 @@ export class Side {
     const partitionData = [{ index: 0, records }];
     const topicData = [{ name, topicId, partitionData }];
     const { responses } = await this.#must("Produce", { acks: -1, timeoutMs: 20_000, topicData });
-    const [told] = responses as { partitionResponses: { errorCode: number }[] }[];
-    const { errorCode } = told!.partitionResponses[0]!;
+    const [firstTopic] = responses as { partitionResponses: { errorCode: number }[] }[];
+    const { errorCode } = firstTopic!.partitionResponses[0]!;
     if (errorCode !== 0) throw new Error(`${this.name}: produce to ${name}: ${errorCode}`);
   }
 
@@ -362,8 +362,8 @@ function decoded(
   const reader = new Reader(bytes);
   const { response, key } = apiNamed(name);
   // A raw request carries its own API key, version and correlation id.
-  const told = readResponseHeader(reader, key, version);
-  if (step.raw === undefined && told !== correlationId) throw new Error("wrong correlation id");
+  const echoedId = readResponseHeader(reader, key, version);
+  if (step.raw === undefined && echoedId !== correlationId) throw new Error("wrong correlation id");
   const answer = response.exactly(version).decode(reader);
   checkAllRead(reader);
   return answer;

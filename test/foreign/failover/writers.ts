@@ -19,7 +19,7 @@ type Program = {
   readonly name: string;
   readonly child: ChildProcess;
   /** The stream on which the program reports deliveries. */
-  readonly told: Readable;
+  readonly reports: Readable;
   readonly isAcknowledgement: (line: string) => boolean;
   readonly isRefusal: (line: string) => boolean;
   /** Writes to the program's stdin until `isOver` returns true. */
@@ -34,12 +34,12 @@ const connected = ["-X", "enable.sparse.connections=false"];
 const KAFKAJS_BATCH = 20;
 
 /** Wraps a program that produces until its stdin is closed. */
-function programWriter({ name, child, told, feed, ...line }: Program): Writer {
+function programWriter({ name, child, reports, feed, ...line }: Program): Writer {
   const heard = new Acknowledgements();
   let isOver = false;
   const ended = Promise.withResolvers<void>();
   let lastLine = "";
-  createInterface({ input: told }).on("line", (text) => {
+  createInterface({ input: reports }).on("line", (text) => {
     lastLine = text;
     if (line.isAcknowledgement(text)) heard.hear();
     if (line.isRefusal(text)) heard.refuse(text);
@@ -73,7 +73,7 @@ export function pythonWriter(bootstrap: string, topic: string, partition: number
   return programWriter({
     name: "the Python client",
     child,
-    told: child.stdout,
+    reports: child.stdout,
     ...offsetLine,
   });
 }
@@ -83,7 +83,7 @@ export function franzGoWriter(bootstrap: string, topic: string, partition: numbe
   const options = { bootstrap, topic, partition, rate: RECORDS_PER_SECOND, timeout: "120s" };
   const [command, ...words] = loadCommand("count", options, undefined);
   const child = spawn(command!, words, { stdio: ["pipe", "pipe", "inherit"] });
-  return programWriter({ name: "franz-go", child, told: child.stdout, ...offsetLine });
+  return programWriter({ name: "franz-go", child, reports: child.stdout, ...offsetLine });
 }
 
 /**
@@ -97,7 +97,7 @@ export function kcatWriter(bootstrap: string, topic: string, partition: number):
   return programWriter({
     name: "kcat",
     child,
-    told: child.stderr,
+    reports: child.stderr,
     isAcknowledgement: (line) => line.includes("Message delivered to partition"),
     isRefusal: (line) => /delivery failed/i.test(line),
     feed: async (isOver) => {

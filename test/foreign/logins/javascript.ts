@@ -83,7 +83,7 @@ export function ownClient(login: Login): Promise<void> {
 }
 
 type Stream = {
-  on(event: "data", heard: (record: { readonly value: Buffer }) => void): void;
+  on(event: "data", listener: (record: { readonly value: Buffer }) => void): void;
   close(): Promise<void>;
 };
 type Platformatic = {

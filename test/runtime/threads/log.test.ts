@@ -48,8 +48,8 @@ describe("log", () => {
 
   it("writes readable text in pretty mode", () => {
     const { lines } = run("pretty");
-    const told = lines.filter((line) => /INFO.*line/.test(line));
-    assert.equal(told.length, 1000);
+    const infoLines = lines.filter((line) => /INFO.*line/.test(line));
+    assert.equal(infoLines.length, 1000);
   });
 });
 

@@ -21,7 +21,7 @@ export type Task = {
   /** False if the task's progress is obsolete and must not be committed. */
   counts: boolean;
   /** Offset at which the log was truncated while the task ran. Progress beyond it is discarded. */
-  cutAt?: number;
+  truncatedAt?: number;
 };
 
 export type BatchSource = Pick<GroupConsumer, "pollBatches" | "chooseAgain">;

@@ -10,7 +10,7 @@ import type { ClientSettings } from "./client-settings.ts";
 const NO_TLS = /wrong version number|packet length too long/i;
 
 /** True if retrying can't help: the server speaks another protocol, or authentication failed. */
-export function isHopeless(fault: Fault | undefined): boolean {
+export function isPermanent(fault: Fault | undefined): boolean {
   if (fault === undefined) return false;
   return fault.fault === "corrupt" || fault.fault === "refused" || NO_TLS.test(fault.detail);
 }

@@ -39,15 +39,15 @@ export function deliveryFailure(
   return new ClientError(delivery.kind, code, why === undefined ? about : `${about}: ${why}`);
 }
 
-const hopeless: ReadonlySet<number | undefined> = new Set([
+const permanentErrors: ReadonlySet<number | undefined> = new Set([
   ErrorCode.TOPIC_AUTHORIZATION_FAILED,
   ErrorCode.INVALID_TOPIC_EXCEPTION,
 ]);
 
 /** Returns the topic's metadata error code if it's permanent, or undefined if a retry may help. */
-export function hopelessTopic(cluster: Cluster, topic: string): string | undefined {
+export function permanentTopicError(cluster: Cluster, topic: string): string | undefined {
   const code = cluster.refusalOf(topic);
-  return hopeless.has(code) ? String(code) : undefined;
+  return permanentErrors.has(code) ? String(code) : undefined;
 }
 
 /** Builds the consumer's error for a topic it can't read. */

@@ -73,7 +73,7 @@ export class GroupSession {
         ...(assigned && { fixedPartitions: assigned }),
       },
       this.#listener(assigned ?? []),
-      { cut: (partition, endOffset) => this.#cut(partition, endOffset) },
+      { truncated: (partition, endOffset) => this.#truncated(partition, endOffset) },
     );
     this.supply = new BatchSupply(this.core, (failure) => this.#polled(failure));
     this.offsets = new WorkedOffsets(
@@ -90,8 +90,8 @@ export class GroupSession {
 
   /** Ends a task. If it was interrupted, reading resumes after the last processed message. */
   ended(task: Task): void {
-    if (task.cutAt !== undefined) {
-      task.next = Math.min(task.next, task.cutAt);
+    if (task.truncatedAt !== undefined) {
+      task.next = Math.min(task.next, task.truncatedAt);
       this.offsets.forget([task.batches]);
     }
     if (task.comesAgain) this.core.seek(task.batches, task.next);
@@ -123,7 +123,7 @@ export class GroupSession {
   }
 
   /** Handles log truncation: the current message is the last one processed from earlier fetches. */
-  #cut(partition: TopicPartition, endOffset: number | undefined): void {
+  #truncated(partition: TopicPartition, endOffset: number | undefined): void {
     this.offsets.forget([partition]);
     const task = this.supply.taskOf(partition);
     // The partition was already repositioned, or is being revoked.
@@ -131,7 +131,7 @@ export class GroupSession {
     task.isStale = true;
     task.counts = false;
     task.comesAgain = endOffset !== undefined;
-    task.cutAt = endOffset ?? 0;
+    task.truncatedAt = endOffset ?? 0;
   }
 
   /**

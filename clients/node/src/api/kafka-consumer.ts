@@ -10,7 +10,7 @@ import type { Cluster } from "../cluster.ts";
 import type { OffsetsInTransaction } from "../group/offsets-in-transaction.ts";
 import type { TopicPartition } from "../group/topic-partition.ts";
 import type { Task } from "./batch-supply.ts";
-import { hopelessTopic, refusedTopic } from "./delivery-failure.ts";
+import { permanentTopicError, refusedTopic } from "./delivery-failure.ts";
 import type { ConsumerEvent, ConsumerEventName, ConsumerEvents } from "./consumer-events.ts";
 import { consumerEvents } from "./consumer-events.ts";
 import { EventListeners } from "./event-listeners.ts";
@@ -406,7 +406,7 @@ export class KafkaConsumer implements AsyncIterable<ReceivedMessage> {
     if (names.length === 0) return cluster;
     await new Promise<void>((resolve) => cluster.refresh(names, () => resolve()));
     for (const name of names) {
-      const code = hopelessTopic(cluster, name);
+      const code = permanentTopicError(cluster, name);
       if (code !== undefined) throw refusedTopic(name, code);
       if (cluster.topic(name) !== undefined) continue;
       this.#session.settings.logger.warn(

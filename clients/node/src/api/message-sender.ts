@@ -10,7 +10,7 @@ import { nextPartition, partitionOfKey } from "../partitioner.ts";
 import type { PartitionQueue } from "../producer-queue.ts";
 import type { Producer } from "../producer.ts";
 import type { DeliveryReport } from "../producer-batch.ts";
-import { deliveryFailure, hopelessTopic } from "./delivery-failure.ts";
+import { deliveryFailure, permanentTopicError } from "./delivery-failure.ts";
 import type { Message, RecordMetadata, TopicMessages } from "./messages-to-send.ts";
 import { checkMessages, headersOf, timestampOf } from "./messages-to-send.ts";
 import type { TicketOwner } from "./send-ticket.ts";
@@ -244,12 +244,12 @@ export class MessageSender implements TicketOwner {
       const isKnown = count > 0;
       const loads = this.#unplaced.get(topic) ?? [];
       const isWhole = isKnown && loads.every(({ wanted }) => wanted < count);
-      const hopeless = hopelessTopic(this.#cluster, topic);
+      const permanentError = permanentTopicError(this.#cluster, topic);
       const { attemptsMax, retryWithinMs } = this.#options;
       const isLate = this.#nowMs - sinceMs >= retryWithinMs;
       const most = isKnown ? PARTITION_ATTEMPTS_MAX : TOPIC_ATTEMPTS_MAX;
       const isLast = outcome.ok ? attempt >= most : isLate || attempt >= attemptsMax;
-      if (!isWhole && !isLast && hopeless === undefined && !this.#cluster.isClosed) {
+      if (!isWhole && !isLast && permanentError === undefined && !this.#cluster.isClosed) {
         return this.#cluster.backOff(attempt, () => this.#lookUp(topic, sinceMs, attempt + 1));
       }
       this.#unplaced.delete(topic);
@@ -261,7 +261,7 @@ export class MessageSender implements TicketOwner {
         this.#waiting = this.#waiting.concat(loads);
         return this.#goOn();
       }
-      const code = hopeless ?? String(this.#cluster.refusalOf(topic) ?? "no leader");
+      const code = permanentError ?? String(this.#cluster.refusalOf(topic) ?? "no leader");
       this.#refuseAll(loads, deliveryFailure({ kind: "refused", code }, topic, this.#cluster));
     });
   }

@@ -8,7 +8,7 @@ import { Cluster } from "../cluster.ts";
 import type { ClientOptions } from "../cluster.ts";
 import type { RequestReport } from "../connection.ts";
 import type { ClientSettings } from "./client-settings.ts";
-import { isHopeless, connectFailure } from "./connect-failure.ts";
+import { isPermanent, connectFailure } from "./connect-failure.ts";
 
 export class Session {
   readonly settings: ClientSettings;
@@ -70,7 +70,7 @@ export class Session {
       if (this.#isClosed) throw closed();
       const fault = cluster.lastFault;
       const isLate = ports.clock.monotonicMs() >= untilMs || attempt >= settings.attemptsMax;
-      if (isLate || isHopeless(fault)) {
+      if (isLate || isPermanent(fault)) {
         cluster.close();
         throw connectFailure(bootstrap, fault, settings);
       }
@@ -100,7 +100,7 @@ export class Session {
       });
       if (this.#isClosed) return false;
       if (asked.ok) return true;
-      if (isHopeless(cluster.lastFault) || clock.monotonicMs() >= untilMs) return false;
+      if (isPermanent(cluster.lastFault) || clock.monotonicMs() >= untilMs) return false;
     }
     return false;
   }

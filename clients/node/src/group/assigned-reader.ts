@@ -27,7 +27,7 @@ export type ReaderEvents = {
    * A new leader lacks records that were already delivered. `end` is where its log diverges, if
    * known.
    */
-  cut(partition: AssignedPartition, end: LogEnd | undefined): void;
+  truncated(partition: AssignedPartition, end: LogEnd | undefined): void;
 };
 
 const BUFFERED_BYTES_MAX = 32 * 1024 * 1024;
@@ -48,7 +48,7 @@ export class AssignedReader {
     this.soon = (run) => cluster.ports.clock.soon(run);
     this.fetcher = new Fetcher(cluster, options, (fetched) => this.take(fetched), {
       lastEpochOf: (topic, partition) => this.partitionOf(topic, partition)?.lastEpoch ?? -1,
-      cut: (topic, partition, end) => this.cut(this.partitionOf(topic, partition), end),
+      truncated: (topic, partition, end) => this.truncated(this.partitionOf(topic, partition), end),
     });
   }
 
@@ -221,13 +221,13 @@ export class AssignedReader {
     return this.partitions.get(keyOf({ topic, partition }));
   }
 
-  private cut(partition: AssignedPartition | undefined, end: LogEnd | undefined): void {
+  private truncated(partition: AssignedPartition | undefined, end: LogEnd | undefined): void {
     if (partition?.position === undefined) return;
     const { position, leaderEpoch } = partition;
     this.stop(partition);
     // Only prefetched records were lost, and the application never saw them. Fetch again.
     if (end !== undefined && position <= end.offset) this.seek(partition, position, leaderEpoch);
-    else this.events.cut(partition, end);
+    else this.events.truncated(partition, end);
   }
 
   /**

@@ -56,7 +56,7 @@ export type ConsumerObserver = MembershipObserver & {
    * A new leader lacks records that were already delivered. Reading continues at `endOffset`, or
    * according to `offsetReset` if that is unknown.
    */
-  cut?(partition: TopicPartition, endOffset: number | undefined): void;
+  truncated?(partition: TopicPartition, endOffset: number | undefined): void;
 };
 
 export class GroupConsumer {
@@ -97,8 +97,8 @@ export class GroupConsumer {
       available: () => this.polls.maybeSettle(),
       failed: (failure) => this.fail(failure),
       outOfRange: (partition) => this.starts.reset(partition),
-      cut: (partition, end) => {
-        this.observer.cut?.(partition, end?.offset);
+      truncated: (partition, end) => {
+        this.observer.truncated?.(partition, end?.offset);
         this.starts.goBack(partition, end);
       },
     });

@@ -150,7 +150,7 @@ export class StartPositions {
         this.seekTo(timestamp, partition, attempt + 1, found);
       });
     };
-    const heard: Parameters<Admin["listOffset"]>[3] = (outcome) => {
+    const onOffset: Parameters<Admin["listOffset"]>[3] = (outcome) => {
       if (!this.isStill(partition, position)) return;
       if (outcome.ok && outcome.value.errorCode === ErrorCode.NONE) {
         const { offset } = outcome.value;
@@ -160,7 +160,7 @@ export class StartPositions {
       }
       this.cluster.refresh([topic], again);
     };
-    new Admin(this.cluster).listOffset(topic, index, timestamp, heard, this.owner);
+    new Admin(this.cluster).listOffset(topic, index, timestamp, onOffset, this.owner);
   }
 
   private isOpen(partition: AssignedPartition): boolean {

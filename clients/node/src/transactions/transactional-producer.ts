@@ -74,7 +74,7 @@ export class TransactionalProducer {
   private toAdd: TopicPartition[] = [];
   private readonly read: OffsetsInTransaction[] = [];
   /** Number of records and offset commits not yet settled. */
-  private underWay = 0;
+  private inFlight = 0;
   private whenIdle: (() => void) | undefined;
 
   constructor(cluster: Cluster, options: TransactionalOptions) {
@@ -166,7 +166,7 @@ export class TransactionalProducer {
     const refusal = this.refusal;
     if (refusal !== undefined)
       return delivered({ kind: "refused", code: refusal }, partition ?? -1);
-    this.underWay += 1;
+    this.inFlight += 1;
     const onDelivered: Delivered = (delivery, index) => {
       if (delivery.kind !== "ok") {
         this.fail(new ClientError(delivery.kind, nameOf(delivery.code), `${topic}-${index}`));
@@ -181,14 +181,14 @@ export class TransactionalProducer {
   expect(count: number): ClientError | undefined {
     const { refusal } = this;
     if (refusal !== undefined) return new ClientError("refused", refusal, this.transactionalId);
-    this.underWay += count;
+    this.inFlight += count;
     return undefined;
   }
 
   /** Records that `count` expected records have succeeded or failed. */
   settle(failure: ClientError | undefined, count: number): void {
     if (failure !== undefined) this.fail(failure);
-    this.underWay -= count;
+    this.inFlight -= count;
     this.maybeIdle();
   }
 
@@ -249,7 +249,7 @@ export class TransactionalProducer {
       return done(new ClientError("refused", refusal, this.transactionalId));
     }
     if (read.offsets.length === 0) return done(undefined);
-    this.underWay += 1;
+    this.inFlight += 1;
     this.isBegun = true;
     this.read.push(read);
     const settled: Done = (failure) => {
@@ -376,7 +376,7 @@ export class TransactionalProducer {
   }
 
   private maybeIdle(): void {
-    if (this.underWay > 0 || this.whenIdle === undefined) return;
+    if (this.inFlight > 0 || this.whenIdle === undefined) return;
     const run = this.whenIdle;
     this.whenIdle = undefined;
     run();

@@ -81,7 +81,7 @@ export class ChangelogReader {
     const options = { readCommitted, maxBytes: FETCHED_BYTES_MAX };
     this.#fetcher = new Fetcher(cluster, options, (fetched) => this.#take(fetched), {
       lastEpochOf: (topic, partition) => this.#cursorOf(topic, partition)?.leaderEpoch ?? -1,
-      cut: (topic, partition, end) => this.#truncated(this.#cursorOf(topic, partition), end),
+      truncated: (topic, partition, end) => this.#truncated(this.#cursorOf(topic, partition), end),
     });
   }
 

@@ -40,7 +40,7 @@ test("reads the log again if records it has delivered were truncated", () => {
   const { stage, partition, write, warnings, kept } = staged();
   write("a", "b", "c", "d");
   stage.until(() => kept() === "abcd");
-  partition.cutTo(2);
+  partition.truncateTo(2);
   write("C", "D", "E");
   stage.until(() => kept() === "abCDE");
   assert.deepEqual(warnings, [

@@ -6,11 +6,14 @@ import { bytes, GroupStage, subscription, text } from "../stage.ts";
 
 test("a new member gets MEMBER_ID_REQUIRED and joins when it retries with the ID", () => {
   const stage = new GroupStage();
-  const told = stage.join({ requiresKnownMemberId: true }).value;
-  assert.equal(told.errorCode, ErrorCode.MEMBER_ID_REQUIRED);
-  assert.match(told.memberId, /^client-[0-9a-f]{8}-[0-9a-f]{4}-4[0-9a-f]{3}-[89ab][0-9a-f]{3}-/);
+  const response = stage.join({ requiresKnownMemberId: true }).value;
+  assert.equal(response.errorCode, ErrorCode.MEMBER_ID_REQUIRED);
+  assert.match(
+    response.memberId,
+    /^client-[0-9a-f]{8}-[0-9a-f]{4}-4[0-9a-f]{3}-[89ab][0-9a-f]{3}-/,
+  );
   assert.equal(stage.state, "Empty");
-  const { memberId } = told;
+  const { memberId } = response;
   const joined = stage.join({ requiresKnownMemberId: true, memberId }).value;
   assert.deepEqual(
     [joined.errorCode, joined.generationId, joined.leader, joined.protocolName],
@@ -37,8 +40,11 @@ test("rejects a join whose member ID would be too long to encode, without creati
     assert.deepEqual([errorCode, memberId], [ErrorCode.UNKNOWN_SERVER_ERROR, ""]);
     assert.equal(stage.state, "unknown");
   }
-  const told = new GroupStage().join({ clientId: longest, requiresKnownMemberId: true }).value;
-  assert.deepEqual([told.errorCode, told.memberId.length], [ErrorCode.MEMBER_ID_REQUIRED, 32_767]);
+  const response = new GroupStage().join({ clientId: longest, requiresKnownMemberId: true }).value;
+  assert.deepEqual(
+    [response.errorCode, response.memberId.length],
+    [ErrorCode.MEMBER_ID_REQUIRED, 32_767],
+  );
 });
 
 test("drops a member ID that isn't used within the session timeout", () => {

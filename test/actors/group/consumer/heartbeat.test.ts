@@ -53,14 +53,14 @@ describe("a consumer group member", () => {
     assert.deepEqual(b.join().assignment, { topicPartitions: [] });
     assert.equal(b.epoch, 3);
     // The first member is asked to revoke, and keeps its epoch until it confirms.
-    const told = a.send(a.args());
-    assert.equal(told.memberEpoch, 2);
-    assert.deepEqual(told.assignment?.topicPartitions, [
+    const response = a.send(a.args());
+    assert.equal(response.memberEpoch, 2);
+    assert.deepEqual(response.assignment?.topicPartitions, [
       { topicId: topicIdOf("t"), partitions: [0, 1] },
     ]);
     assert.equal(b.beat().assignment, null);
     assert.equal(stage.state, "Reconciling");
-    a.take(told);
+    a.take(response);
     assert.equal(a.beat().memberEpoch, 3);
     b.beat();
     assert.deepEqual(

@@ -112,7 +112,7 @@ class Client {
     return member.args({ ...subscription, rebalanceTimeoutMs, topicPartitions: listed(this.held) });
   }
 
-  hear(reply: ReturnType<Member["send"]>, slowly: boolean): void {
+  receive(reply: ReturnType<Member["send"]>, slowly: boolean): void {
     if (reply.errorCode === ErrorCode.UNRELEASED_INSTANCE_ID) return;
     if (reply.errorCode !== ErrorCode.NONE) return this.lose();
     this.joins = false;
@@ -197,7 +197,7 @@ class Play {
     const reply = asked.value;
     client.saysAll = isRefused(reply) || next.do === "beat, and the answer is lost";
     if (isRefused(reply) || client.saysAll) return;
-    client.hear(reply, next.do === "beat" && next.slowly);
+    client.receive(reply, next.do === "beat" && next.slowly);
   }
 
   #leave(client: Client, forGood: boolean): void {
@@ -227,7 +227,7 @@ class Play {
   /** Checks that no two current members own the same partition. */
   checkOwners(): void {
     const group = this.described();
-    const told = new Map<string, string>();
+    const assignedTo = new Map<string, string>();
     const held = new Map<string, string>();
     const own = (owners: Map<string, string>, what: string, memberId: string): void => {
       const other = owners.get(what);
@@ -236,7 +236,7 @@ class Play {
     };
     for (const { memberId, memberEpoch, assigned } of group?.members ?? []) {
       for (const { topicId, partitions } of assigned) {
-        for (const partition of partitions) own(told, `${topicId}/${partition}`, memberId);
+        for (const partition of partitions) own(assignedTo, `${topicId}/${partition}`, memberId);
       }
       const client = this.clients.find(({ member }) => member.memberId === memberId);
       if (memberEpoch < 0 || client === undefined) continue;

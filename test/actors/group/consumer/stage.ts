@@ -185,8 +185,8 @@ export class GroupStage {
 
   /** The last summary that the group sent to its coordinator. */
   get summary(): ListedGroup | undefined {
-    const told = this.harness.heard.findLast(({ message }) => message === "groupChanged");
-    return told?.args as ListedGroup | undefined;
+    const notice = this.harness.heard.findLast(({ message }) => message === "groupChanged");
+    return notice?.args as ListedGroup | undefined;
   }
 
   get state(): string | undefined {

@@ -262,8 +262,8 @@ export class Dialogue {
 
   private state({ state }: ModelNode): void {
     const { role, term, votedFor, leaderId, log, highWatermark } = state;
-    const told = { term, vote: votedFor, leader: leaderId, end: log.end, hw: highWatermark };
-    this.lines.push(`= ${state.nodeId} ${role.name} ${fields(told)}`);
+    const summary = { term, vote: votedFor, leader: leaderId, end: log.end, hw: highWatermark };
+    this.lines.push(`= ${state.nodeId} ${role.name} ${fields(summary)}`);
   }
 }
 

@@ -158,7 +158,7 @@ export class ModelNode {
   }
 
   /** Truncates like a buggy follower that treats every append as the end of the log. */
-  cutOff(end: number): void {
+  truncateLog(end: number): void {
     const { state } = this;
     if (end < state.log.start.offset) return;
     state.log.truncateTo(end);

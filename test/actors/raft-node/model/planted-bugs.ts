@@ -57,7 +57,7 @@ export const plantedBugs: Readonly<Record<string, Spoil>> = {
       const end = batches.at(-1)?.nextOffset ?? from;
       const agrees = state.log.has({ offset: from, epoch: prevEpoch });
       if (term !== state.term || state.role.name !== "follower" || !agrees) return;
-      if (end < state.log.end) node.cutOff(end);
+      if (end < state.log.end) node.truncateLog(end);
     },
   },
   "a snapshot omits the voters": { forgetsVoters: true },

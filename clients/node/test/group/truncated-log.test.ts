@@ -42,7 +42,7 @@ function staged(
   const warnings: string[] = [];
   const warn = (sentence: string) => void warnings.push(sentence);
   const cluster = stage.cluster(broker, { requestTimeoutMs: 500, warn });
-  const cuts: (number | undefined)[] = [];
+  const truncations: (number | undefined)[] = [];
   const consumer = new GroupConsumer(
     cluster,
     {
@@ -50,7 +50,7 @@ function staged(
       ...{ offsetReset: "earliest", ...options },
     },
     {},
-    { cut: (_, endOffset) => void cuts.push(endOffset) },
+    { truncated: (_, endOffset) => void truncations.push(endOffset) },
   );
   consumer.subscribe(["t"]);
   const read: string[] = [];
@@ -83,24 +83,24 @@ function staged(
     until,
     asked,
     warnings,
-    cuts,
+    truncations,
     failed,
   };
 }
 
 test("rewinds to the truncation point, warns, and reads the replacement records", () => {
-  const { partition, write, read, until, asked, warnings, cuts } = staged();
+  const { partition, write, read, until, asked, warnings, truncations } = staged();
   write("a", "b", "c", "d");
   until(() => read.length === 4);
   assert.equal(asked("OffsetForLeaderEpoch"), 0);
-  partition.cutTo(2);
+  partition.truncateTo(2);
   write("C", "D", "E");
   until(() => read.length === 7);
   assert.deepEqual(read.slice(4), ["C", "D", "E"]);
   assert.deepEqual(warnings, [
     "the log of t-0 was truncated after it was read up to offset 4: continuing at offset 2",
   ]);
-  assert.deepEqual(cuts, [2]);
+  assert.deepEqual(truncations, [2]);
 });
 
 test("checks a new leader with a complete log once, without a warning", () => {
@@ -116,23 +116,23 @@ test("checks a new leader with a complete log once, without a warning", () => {
 });
 
 test("silently refetches records that were prefetched but not delivered", () => {
-  const { stage, partition, write, read, poll, until, warnings, cuts } = staged({
+  const { stage, partition, write, read, poll, until, warnings, truncations } = staged({
     maxPollRecords: 1,
   });
   write("a", "b", "c", "d");
   until(() => read.length === 1);
   poll();
-  partition.cutTo(3);
+  partition.truncateTo(3);
   write("D", "E");
   stage.pass(500);
   until(() => read.length === 5);
-  assert.deepEqual([read, warnings, cuts], [["a", "b", "c", "D", "E"], [], []]);
+  assert.deepEqual([read, warnings, truncations], [["a", "b", "c", "D", "E"], [], []]);
 });
 
 test("detects a truncation that happened before it resumed at a committed offset", () => {
   const { partition, write, read, until, warnings } = staged({}, { offset: 3, leaderEpoch: 0 });
   write("a", "b", "c");
-  partition.cutTo(1);
+  partition.truncateTo(1);
   write("B", "C", "D", "E");
   until(() => read.length === 4);
   assert.deepEqual(read, ["B", "C", "D", "E"]);
@@ -149,7 +149,7 @@ for (const [offsetReset, next] of [
     write("a", "b");
     until(() => read.length === 2);
     partition.endOf = () => ({ leaderEpoch: -1, endOffset: -1 });
-    partition.cutTo(0);
+    partition.truncateTo(0);
     write("A", "B", "C");
     until(() => warnings.length > 0);
     assert.match(
@@ -170,7 +170,7 @@ test("fails with both offsets when offset resets are off", () => {
   );
   write("a", "b");
   until(() => read.length === 2);
-  partition.cutTo(1);
+  partition.truncateTo(1);
   write("B");
   until(() => failed() !== undefined);
   assert.equal(failed()!.code, "LOG_TRUNCATION");
@@ -183,7 +183,7 @@ test("retries a leader that isn't ready, and reads nothing until it responds", (
   until(() => read.length === 2);
   const errorCode = ErrorCode.UNKNOWN_LEADER_EPOCH;
   broker.spoil = ({ name }) => (name === "OffsetForLeaderEpoch" ? { errorCode } : undefined);
-  partition.cutTo(1);
+  partition.truncateTo(1);
   write("B", "C");
   stage.pass(2_000);
   until(() => asked("OffsetForLeaderEpoch") > 3);

@@ -12,11 +12,11 @@ import { Stage } from "../stage.ts";
 const batchOf = (text: string) =>
   b.buildBatch([{ value: new TextEncoder().encode(text), timestampMs: 5 }]);
 
-for (const { cutAt, worked, committed } of [
-  { cutAt: 3, worked: ["a", "b", "c", "D", "E"], committed: 5 },
-  { cutAt: 1, worked: ["a", "b", "D", "E"], committed: 3 },
+for (const { truncatedAt, worked, committed } of [
+  { truncatedAt: 3, worked: ["a", "b", "c", "D", "E"], committed: 5 },
+  { truncatedAt: 1, worked: ["a", "b", "D", "E"], committed: 3 },
 ]) {
-  test(`recovers when the log is truncated to ${cutAt} while offset 1 is being processed`, async () => {
+  test(`recovers when the log is truncated to ${truncatedAt} while offset 1 is being processed`, async () => {
     const stage = new Stage();
     const broker = stage.broker();
     broker.addTopic("t", 1);
@@ -58,7 +58,7 @@ for (const { cutAt, worked, committed } of [
       await stage.settled(comesTrue());
     };
     await until(() => goOn !== undefined);
-    partition.cutTo(cutAt);
+    partition.truncateTo(truncatedAt);
     for (const text of ["D", "E"]) partition.append(batchOf(text));
     const isAsked = () => broker.received.some(({ name }) => name === "OffsetForLeaderEpoch");
     await until(isAsked);
