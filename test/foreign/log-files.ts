@@ -151,7 +151,10 @@ async function opening(): Promise<void> {
 
 /** Opens a Kafka log with committed, aborted and open transactions. */
 async function transactions(): Promise<void> {
-  const program = join(import.meta.dirname, "../storage/kafka-transactions/Transactions.java");
+  const program = join(
+    import.meta.dirname,
+    "../storage/producers/kafka-transactions/Transactions.java",
+  );
   const read = async (broker: Broker, words: readonly string[] = []): Promise<string> => {
     const { code, stdout, stderr } = await java(program, [broker.bootstrap, ...words]);
     assert.equal(code, 0, stderr);

@@ -1,5 +1,5 @@
 // Has Kafka recover unusual logs (odd-batches.ts) as after a crash, and queries it for offsets by
-// timestamp. --sample saves the logs and responses for test/storage/odd-logs.test.ts.
+// timestamp. --sample saves the logs and responses for test/storage/log/odd-logs.test.ts.
 //
 //   node test/oracle/odd-logs.ts [--seed N] [--logs 60] [--sample]      (needs Java and Maven's artifacts)
 
@@ -123,7 +123,7 @@ connection.end();
 await kafka.stop();
 rmSync(directory, { recursive: true });
 const path = values.sample
-  ? join(import.meta.dirname, "../storage/odd-logs.jsonl.gz")
+  ? join(import.meta.dirname, "../storage/log/odd-logs.jsonl.gz")
   : join(tmpdir(), `odd-logs-${seed}.jsonl.gz`);
 writeFileSync(path, gzipSync(`${lines.join("\n")}\n`, { level: 9 }));
 console.log(`seed ${seed}: ${count} logs and Kafka's answers are in ${path}`);

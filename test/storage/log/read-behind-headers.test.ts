@@ -2,9 +2,9 @@
 
 import assert from "node:assert/strict";
 import { it } from "node:test";
-import { recordCountOf, recordsFrom } from "../../protocol/src/kafka/record-batch.ts";
-import { compact, keyedBatch } from "../support/compaction-fixtures.ts";
-import { LogHarness } from "../support/log-harness.ts";
+import { recordCountOf, recordsFrom } from "../../../protocol/src/kafka/record-batch.ts";
+import { compact, keyedBatch } from "../../support/compaction-fixtures.ts";
+import { LogHarness } from "../../support/log-harness.ts";
 
 it("reads past empty batches until it finds records", () => {
   // Each segment holds one batch.

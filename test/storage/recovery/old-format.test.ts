@@ -4,8 +4,8 @@
 import assert from "node:assert/strict";
 import { describe, it } from "node:test";
 import { crc32 } from "node:zlib";
-import { LogHarness } from "../support/log-harness.ts";
-import { directory } from "../support/log-fixtures.ts";
+import { LogHarness } from "../../support/log-harness.ts";
+import { directory } from "../../support/log-fixtures.ts";
 
 const FIRST = `${directory}/00000000000000000000.log`;
 

@@ -4,14 +4,14 @@
 import assert from "node:assert/strict";
 import { describe, it } from "node:test";
 import fc from "fast-check";
-import type { Disk } from "../../src/runtime/ports.ts";
-import { batchInfoAt, Log } from "../../src/storage/log.ts";
-import type { Batch } from "../../src/storage/log.ts";
-import { memoryDisk } from "../../src/storage/memory-disk.ts";
-import { batchSizeAt } from "../../protocol/src/kafka/record-batch.ts";
-import { batchOf, optionsOf, START_MS } from "../support/log-fixtures.ts";
-import type { Driver } from "../support/run-routine.ts";
-import { driverOver } from "../support/run-routine.ts";
+import type { Disk } from "../../../src/runtime/ports.ts";
+import { batchInfoAt, Log } from "../../../src/storage/log.ts";
+import type { Batch } from "../../../src/storage/log.ts";
+import { memoryDisk } from "../../../src/storage/memory-disk.ts";
+import { batchSizeAt } from "../../../protocol/src/kafka/record-batch.ts";
+import { batchOf, optionsOf, START_MS } from "../../support/log-fixtures.ts";
+import type { Driver } from "../../support/run-routine.ts";
+import { driverOver } from "../../support/run-routine.ts";
 
 type Stored = Batch & { readonly timestamps: readonly number[] };
 

@@ -3,10 +3,10 @@
 
 import assert from "node:assert/strict";
 import { describe, it } from "node:test";
-import type { DiskRequest } from "../../src/runtime/ports.ts";
-import { Log, removeLogDirectory } from "../../src/storage/log.ts";
-import { batchOf, benchOf, directory, optionsOf } from "../support/log-fixtures.ts";
-import { logNames, LogHarness } from "../support/log-harness.ts";
+import type { DiskRequest } from "../../../src/runtime/ports.ts";
+import { Log, removeLogDirectory } from "../../../src/storage/log.ts";
+import { batchOf, benchOf, directory, optionsOf } from "../../support/log-fixtures.ts";
+import { logNames, LogHarness } from "../../support/log-harness.ts";
 
 describe("opening", () => {
   it("needs only a few disk operations", () => {

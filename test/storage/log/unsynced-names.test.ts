@@ -3,10 +3,10 @@
 
 import assert from "node:assert/strict";
 import { describe, it } from "node:test";
-import type { DiskRequest } from "../../src/runtime/ports.ts";
-import { Log } from "../../src/storage/log.ts";
-import { batchOf, benchOf, optionsOf } from "../support/log-fixtures.ts";
-import type { Driver } from "../support/run-routine.ts";
+import type { DiskRequest } from "../../../src/runtime/ports.ts";
+import { Log } from "../../../src/storage/log.ts";
+import { batchOf, benchOf, optionsOf } from "../../support/log-fixtures.ts";
+import type { Driver } from "../../support/run-routine.ts";
 
 const hints = { cleanStart: false, recoveryPoint: 0, logStartOffset: 0 };
 const isOfNames = ({ operation }: DiskRequest): boolean => operation === "syncDirectory";

@@ -3,15 +3,15 @@
 
 import assert from "node:assert/strict";
 import { describe, it } from "node:test";
-import { Prng } from "../../src/base/prng.ts";
-import { batchSizeAt } from "../../protocol/src/kafka/record-batch.ts";
-import { disk } from "../../src/runtime/routine.ts";
-import { batchInfoAt, Log } from "../../src/storage/log.ts";
-import type { Batch, RecoveryReport } from "../../src/storage/log.ts";
-import type { Bench } from "../support/log-fixtures.ts";
-import { batchOf, benchOf, optionsOf, START_MS } from "../support/log-fixtures.ts";
-import { LogHarness } from "../support/log-harness.ts";
-import type { Driver } from "../support/run-routine.ts";
+import { Prng } from "../../../src/base/prng.ts";
+import { batchSizeAt } from "../../../protocol/src/kafka/record-batch.ts";
+import { disk } from "../../../src/runtime/routine.ts";
+import { batchInfoAt, Log } from "../../../src/storage/log.ts";
+import type { Batch, RecoveryReport } from "../../../src/storage/log.ts";
+import type { Bench } from "../../support/log-fixtures.ts";
+import { batchOf, benchOf, optionsOf, START_MS } from "../../support/log-fixtures.ts";
+import { LogHarness } from "../../support/log-harness.ts";
+import type { Driver } from "../../support/run-routine.ts";
 
 const changes = { segmentBytes: 3_000, indexIntervalBytes: 300 };
 const COUNT = 40;

@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
 import { describe, it } from "node:test";
-import { Prng } from "../../src/base/prng.ts";
-import { looksCorrupted, looksUnwritten } from "../../src/storage/recovery/lost-write.ts";
-import { batchOf } from "../support/log-fixtures.ts";
+import { Prng } from "../../../src/base/prng.ts";
+import { looksCorrupted, looksUnwritten } from "../../../src/storage/recovery/lost-write.ts";
+import { batchOf } from "../../support/log-fixtures.ts";
 
 /** Zeroes the given sectors of a batch at `position`, as if they had never been written. */
 function without(bytes: Uint8Array, position: number, sectors: readonly number[]): Uint8Array {

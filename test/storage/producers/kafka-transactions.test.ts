@@ -6,9 +6,9 @@ import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { describe, it } from "node:test";
 import { gunzipSync } from "node:zlib";
-import { LogHarness } from "../support/log-harness.ts";
-import { directory } from "../support/log-fixtures.ts";
-import { committedOf } from "../support/read-committed.ts";
+import { LogHarness } from "../../support/log-harness.ts";
+import { directory } from "../../support/log-fixtures.ts";
+import { committedOf } from "../../support/read-committed.ts";
 
 type Recorded = {
   readonly lastStableOffset: number;

@@ -3,14 +3,14 @@
 
 import assert from "node:assert/strict";
 import { describe, it } from "node:test";
-import type { FaultCode } from "../../protocol/src/base/outcome.ts";
-import type { DiskOperation, DiskRequest } from "../../src/runtime/ports.ts";
-import type { Routine } from "../../src/runtime/routine.ts";
-import { Log } from "../../src/storage/log.ts";
-import type { Batch } from "../../src/storage/log.ts";
-import { batchOf, benchOf, optionsOf, START_MS } from "../support/log-fixtures.ts";
-import type { Bench } from "../support/log-fixtures.ts";
-import type { Driver } from "../support/run-routine.ts";
+import type { FaultCode } from "../../../protocol/src/base/outcome.ts";
+import type { DiskOperation, DiskRequest } from "../../../src/runtime/ports.ts";
+import type { Routine } from "../../../src/runtime/routine.ts";
+import { Log } from "../../../src/storage/log.ts";
+import type { Batch } from "../../../src/storage/log.ts";
+import { batchOf, benchOf, optionsOf, START_MS } from "../../support/log-fixtures.ts";
+import type { Bench } from "../../support/log-fixtures.ts";
+import type { Driver } from "../../support/run-routine.ts";
 
 const changes = { segmentBytes: 1_200, indexIntervalBytes: 200, retentionBytes: 3_000 };
 

@@ -3,7 +3,7 @@
 
 import assert from "node:assert/strict";
 import { describe, it } from "node:test";
-import { Prng } from "../../src/base/prng.ts";
+import { Prng } from "../../../src/base/prng.ts";
 import {
   baseOffsetOf,
   buildEndMarker,
@@ -11,11 +11,11 @@ import {
   recordCountOf,
   stampBaseOffset,
   stampLeaderEpoch,
-} from "../../protocol/src/kafka/record-batch.ts";
-import { batchInfoAt } from "../../src/storage/log.ts";
-import { batchesOf, compact, keyedBatch } from "../support/compaction-fixtures.ts";
-import { LogHarness } from "../support/log-harness.ts";
-import { committedOf } from "../support/read-committed.ts";
+} from "../../../protocol/src/kafka/record-batch.ts";
+import { batchInfoAt } from "../../../src/storage/log.ts";
+import { batchesOf, compact, keyedBatch } from "../../support/compaction-fixtures.ts";
+import { LogHarness } from "../../support/log-harness.ts";
+import { committedOf } from "../../support/read-committed.ts";
 
 const HORIZON_MS = 50_000;
 const EXPIRY_MS = 400_000;

@@ -3,17 +3,17 @@
 import assert from "node:assert/strict";
 import type { TestContext } from "node:test";
 import { describe, it } from "node:test";
-import { success } from "../../protocol/src/base/outcome.ts";
-import { release, unpooled } from "../../src/base/lease.ts";
-import type { Disk } from "../../src/runtime/ports.ts";
-import { Log } from "../../src/storage/log.ts";
-import { realDisk } from "../../src/storage/real-disk/disk.ts";
-import { Segment } from "../../src/storage/log/segment.ts";
-import { ReadCrowd, SharedReads } from "../../src/storage/log/read-cache.ts";
-import { LogHarness } from "../support/log-harness.ts";
-import { batchOf, optionsOf } from "../support/log-fixtures.ts";
-import { driverOver } from "../support/run-routine.ts";
-import { scratchDirectory } from "../support/scratch.ts";
+import { success } from "../../../protocol/src/base/outcome.ts";
+import { release, unpooled } from "../../../src/base/lease.ts";
+import type { Disk } from "../../../src/runtime/ports.ts";
+import { Log } from "../../../src/storage/log.ts";
+import { realDisk } from "../../../src/storage/real-disk/disk.ts";
+import { Segment } from "../../../src/storage/log/segment.ts";
+import { ReadCrowd, SharedReads } from "../../../src/storage/log/read-cache.ts";
+import { LogHarness } from "../../support/log-harness.ts";
+import { batchOf, optionsOf } from "../../support/log-fixtures.ts";
+import { driverOver } from "../../support/run-routine.ts";
+import { scratchDirectory } from "../../support/scratch.ts";
 
 const READERS = 10;
 

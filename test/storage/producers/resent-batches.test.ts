@@ -3,12 +3,12 @@
 
 import assert from "node:assert/strict";
 import { describe, it } from "node:test";
-import { Prng } from "../../src/base/prng.ts";
-import type { BatchInfo, LogSettings } from "../../src/storage/log.ts";
-import { BATCHES_REMEMBERED } from "../../src/storage/producers/producer-states.ts";
-import { compact } from "../support/compaction-fixtures.ts";
-import { LogHarness } from "../support/log-harness.ts";
-import { batchOf, directory } from "../support/log-fixtures.ts";
+import { Prng } from "../../../src/base/prng.ts";
+import type { BatchInfo, LogSettings } from "../../../src/storage/log.ts";
+import { BATCHES_REMEMBERED } from "../../../src/storage/producers/producer-states.ts";
+import { compact } from "../../support/compaction-fixtures.ts";
+import { LogHarness } from "../../support/log-harness.ts";
+import { batchOf, directory } from "../../support/log-fixtures.ts";
 
 const DAY_MS = 24 * 3_600_000;
 

@@ -4,12 +4,12 @@
 
 import assert from "node:assert/strict";
 import { describe, it } from "node:test";
-import { Prng } from "../../src/base/prng.ts";
-import type { Routine } from "../../src/runtime/routine.ts";
-import type { SimDisk } from "../../simulator/src/twins/disk.ts";
-import { Log } from "../../src/storage/log.ts";
-import type { LogSettings, RecoveryReport } from "../../src/storage/log.ts";
-import type { Found } from "../support/compaction-fixtures.ts";
+import { Prng } from "../../../src/base/prng.ts";
+import type { Routine } from "../../../src/runtime/routine.ts";
+import type { SimDisk } from "../../../simulator/src/twins/disk.ts";
+import { Log } from "../../../src/storage/log.ts";
+import type { LogSettings, RecoveryReport } from "../../../src/storage/log.ts";
+import type { Found } from "../../support/compaction-fixtures.ts";
 import {
   batchesOf,
   compact,
@@ -17,10 +17,10 @@ import {
   keyedBatch,
   latest,
   recordsIn,
-} from "../support/compaction-fixtures.ts";
-import type { Bench } from "../support/log-fixtures.ts";
-import { benchOf, optionsOf, START_MS } from "../support/log-fixtures.ts";
-import type { Driver } from "../support/run-routine.ts";
+} from "../../support/compaction-fixtures.ts";
+import type { Bench } from "../../support/log-fixtures.ts";
+import { benchOf, optionsOf, START_MS } from "../../support/log-fixtures.ts";
+import type { Driver } from "../../support/run-routine.ts";
 
 const changes: Partial<LogSettings> = {
   cleanupPolicy: ["compact"],

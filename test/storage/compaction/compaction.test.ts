@@ -2,8 +2,8 @@
 
 import assert from "node:assert/strict";
 import { describe, it } from "node:test";
-import { Prng } from "../../src/base/prng.ts";
-import type { CodecName } from "../../protocol/src/kafka/record-batch.ts";
+import { Prng } from "../../../src/base/prng.ts";
+import type { CodecName } from "../../../protocol/src/kafka/record-batch.ts";
 import {
   baseOffsetOf,
   baseSequenceOf,
@@ -15,9 +15,9 @@ import {
   leaderEpochOf,
   producerIdOf,
   recordCountOf,
-} from "../../protocol/src/kafka/record-batch.ts";
-import type { BatchOptions } from "../../protocol/src/kafka/record-batch.ts";
-import type { Found, Keyed } from "../support/compaction-fixtures.ts";
+} from "../../../protocol/src/kafka/record-batch.ts";
+import type { BatchOptions } from "../../../protocol/src/kafka/record-batch.ts";
+import type { Found, Keyed } from "../../support/compaction-fixtures.ts";
 import {
   batchesOf,
   compact,
@@ -25,9 +25,9 @@ import {
   keyedBatch,
   latest,
   recordsIn,
-} from "../support/compaction-fixtures.ts";
-import { START_MS } from "../support/log-fixtures.ts";
-import { logNames, LogHarness } from "../support/log-harness.ts";
+} from "../../support/compaction-fixtures.ts";
+import { START_MS } from "../../support/log-fixtures.ts";
+import { logNames, LogHarness } from "../../support/log-harness.ts";
 
 const compacted = { cleanupPolicy: ["compact"] as const };
 

@@ -8,9 +8,9 @@ import {
   digestKeys,
   DigestWriter,
   stampCrc,
-} from "../../protocol/src/kafka/record-batch.ts";
-import { decideFates, needsDigests } from "../../src/storage/compaction/filter.ts";
-import { KeyMap, SupersededOffsets } from "../../src/storage/compaction/key-map.ts";
+} from "../../../protocol/src/kafka/record-batch.ts";
+import { decideFates, needsDigests } from "../../../src/storage/compaction/filter.ts";
+import { KeyMap, SupersededOffsets } from "../../../src/storage/compaction/key-map.ts";
 
 const KEYS = [
   [1, 2],

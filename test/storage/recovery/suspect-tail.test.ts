@@ -1,11 +1,11 @@
 import assert from "node:assert/strict";
 import { describe, it } from "node:test";
-import type { DiskRequest } from "../../src/runtime/ports.ts";
-import { Log } from "../../src/storage/log.ts";
-import { unlinkIfThere } from "../../src/storage/disk-steps.ts";
-import { SUSPECT_TAIL_FILE } from "../../src/storage/recovery/suspect-tail.ts";
-import { batchOf, benchOf, directory, optionsOf } from "../support/log-fixtures.ts";
-import type { Driver } from "../support/run-routine.ts";
+import type { DiskRequest } from "../../../src/runtime/ports.ts";
+import { Log } from "../../../src/storage/log.ts";
+import { unlinkIfThere } from "../../../src/storage/disk-steps.ts";
+import { SUSPECT_TAIL_FILE } from "../../../src/storage/recovery/suspect-tail.ts";
+import { batchOf, benchOf, directory, optionsOf } from "../../support/log-fixtures.ts";
+import type { Driver } from "../../support/run-routine.ts";
 
 const hints = { cleanStart: false, recoveryPoint: 0, logStartOffset: 0 };
 const isSync = ({ operation }: DiskRequest): boolean => operation === "datasync";

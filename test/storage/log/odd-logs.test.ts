@@ -6,18 +6,18 @@ import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { describe, it } from "node:test";
 import { gunzipSync } from "node:zlib";
-import type { Timestamp } from "../../protocol/src/kafka/record-batch.ts";
+import type { Timestamp } from "../../../protocol/src/kafka/record-batch.ts";
 import {
   firstRecordSince,
   latestTimestampOf,
   maxTimestampOf,
   recordsOf,
   timestampOf,
-} from "../../protocol/src/kafka/record-batch.ts";
-import type { LogSettings } from "../../src/storage/log.ts";
-import { batchesOf, compact } from "../support/compaction-fixtures.ts";
-import { LogHarness } from "../support/log-harness.ts";
-import { directory, START_MS } from "../support/log-fixtures.ts";
+} from "../../../protocol/src/kafka/record-batch.ts";
+import type { LogSettings } from "../../../src/storage/log.ts";
+import { batchesOf, compact } from "../../support/compaction-fixtures.ts";
+import { LogHarness } from "../../support/log-harness.ts";
+import { directory, START_MS } from "../../support/log-fixtures.ts";
 
 type TimestampLookup = readonly [timestamp: string, offset: string, found: string];
 type OddLog = {

@@ -2,11 +2,11 @@
 
 import { strict as assert } from "node:assert";
 import { describe, it } from "node:test";
-import type { Outcome } from "../../protocol/src/base/outcome.ts";
-import type { DiskRequest } from "../../src/runtime/ports.ts";
-import { guardedDisk } from "../../src/storage/directory-lock/guarded-disk.ts";
-import { LeaseView } from "../../src/storage/directory-lock/lease.ts";
-import { memoryDisk } from "../../src/storage/memory-disk.ts";
+import type { Outcome } from "../../../protocol/src/base/outcome.ts";
+import type { DiskRequest } from "../../../src/runtime/ports.ts";
+import { guardedDisk } from "../../../src/storage/directory-lock/guarded-disk.ts";
+import { LeaseView } from "../../../src/storage/directory-lock/lease.ts";
+import { memoryDisk } from "../../../src/storage/memory-disk.ts";
 
 const now = process.hrtime.bigint;
 

@@ -4,23 +4,23 @@
 
 import assert from "node:assert/strict";
 import { describe, it } from "node:test";
-import { Prng } from "../../src/base/prng.ts";
+import { Prng } from "../../../src/base/prng.ts";
 import {
   batchSizeAt,
   buildEndMarker,
   endMarkerAt,
   stampBaseOffset,
   stampLeaderEpoch,
-} from "../../protocol/src/kafka/record-batch.ts";
-import type { Routine } from "../../src/runtime/routine.ts";
-import type { SimDisk } from "../../simulator/src/twins/disk.ts";
-import { batchInfoAt, Log } from "../../src/storage/log.ts";
-import type { Batch, DamagedRange, LogSettings, RecoveryReport } from "../../src/storage/log.ts";
-import { ProducerStates } from "../../src/storage/producers/producer-states.ts";
-import type { Bench } from "../support/log-fixtures.ts";
-import { batchOf, benchOf, optionsOf, START_MS } from "../support/log-fixtures.ts";
-import { committedOf } from "../support/read-committed.ts";
-import type { Driver } from "../support/run-routine.ts";
+} from "../../../protocol/src/kafka/record-batch.ts";
+import type { Routine } from "../../../src/runtime/routine.ts";
+import type { SimDisk } from "../../../simulator/src/twins/disk.ts";
+import { batchInfoAt, Log } from "../../../src/storage/log.ts";
+import type { Batch, DamagedRange, LogSettings, RecoveryReport } from "../../../src/storage/log.ts";
+import { ProducerStates } from "../../../src/storage/producers/producer-states.ts";
+import type { Bench } from "../../support/log-fixtures.ts";
+import { batchOf, benchOf, optionsOf, START_MS } from "../../support/log-fixtures.ts";
+import { committedOf } from "../../support/read-committed.ts";
+import type { Driver } from "../../support/run-routine.ts";
 
 const changes: Partial<LogSettings> = {
   segmentBytes: 2_500,

@@ -16,11 +16,11 @@ import { hostname } from "node:os";
 import { join } from "node:path";
 import { describe, it } from "node:test";
 import type { TestContext } from "node:test";
-import type { FaultCode } from "../../protocol/src/base/outcome.ts";
-import { LOCK_FILE, lockDirectory } from "../../src/storage/directory-lock/directory-lock.ts";
-import { statOf, thisProcess } from "../../src/storage/directory-lock/processes.ts";
-import { isRoot, locker, lockingProgram, smallDisk } from "../support/locker.ts";
-import { scratchDirectory } from "../support/scratch.ts";
+import type { FaultCode } from "../../../protocol/src/base/outcome.ts";
+import { LOCK_FILE, lockDirectory } from "../../../src/storage/directory-lock/directory-lock.ts";
+import { statOf, thisProcess } from "../../../src/storage/directory-lock/processes.ts";
+import { isRoot, locker, lockingProgram, smallDisk } from "../../support/locker.ts";
+import { scratchDirectory } from "../../support/scratch.ts";
 
 async function locked(t: TestContext, directory: string) {
   const outcome = await lockDirectory(directory);

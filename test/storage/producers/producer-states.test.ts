@@ -1,13 +1,13 @@
 import assert from "node:assert/strict";
 import { describe, it } from "node:test";
 import fc from "fast-check";
-import type { BatchInfo } from "../../src/storage/batch-info.ts";
+import type { BatchInfo } from "../../../src/storage/batch-info.ts";
 import {
   INVALID_PRODUCER_EPOCH,
   INVALID_TXN_STATE,
   OUT_OF_ORDER_SEQUENCE_NUMBER,
   ProducerStates,
-} from "../../src/storage/producers/producer-states.ts";
+} from "../../../src/storage/producers/producer-states.ts";
 
 const DAY_MS = 86_400_000;
 const LAST_SEQUENCE = 0x7fff_ffff;

@@ -2,7 +2,7 @@
 
 import { strict as assert } from "node:assert";
 import { describe, it } from "node:test";
-import { decodeMetaProperties } from "../../src/storage/data-directory/meta-properties.ts";
+import { decodeMetaProperties } from "../../../src/storage/data-directory/meta-properties.ts";
 
 const TEXT = "#\ncluster.id=MkU3OEVBNTcwNTJENDM2Qk\nnode.id=1\nversion=1\n";
 

@@ -8,9 +8,9 @@ import { mkdirSync, statSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, it } from "node:test";
 import type { TestContext } from "node:test";
-import { LOCK_FILE, lockDirectory } from "../../src/storage/directory-lock/directory-lock.ts";
-import { isRoot, locker, lockerInContainer } from "../support/locker.ts";
-import { scratchDirectory } from "../support/scratch.ts";
+import { LOCK_FILE, lockDirectory } from "../../../src/storage/directory-lock/directory-lock.ts";
+import { isRoot, locker, lockerInContainer } from "../../support/locker.ts";
+import { scratchDirectory } from "../../support/scratch.ts";
 
 /** Takes a POSIX lock on the whole file, like Kafka's FileChannel.tryLock(). */
 const LIKE_KAFKA = `

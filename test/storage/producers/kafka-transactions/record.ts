@@ -1,7 +1,7 @@
 // Makes Kafka 4.3.1 write a log with committed, aborted and open transactions. Saves its files, and
 // what a `read_committed` consumer gets, to log.json.gz.
 //
-//   node test/storage/kafka-transactions/record.ts [SEED] [STEPS] [FILE]
+//   node test/storage/producers/kafka-transactions/record.ts [SEED] [STEPS] [FILE]
 //
 // Requires Java and the Maven artifacts.
 
@@ -9,7 +9,7 @@ import { spawnSync } from "node:child_process";
 import { readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { gzipSync } from "node:zlib";
-import { classPath, startKafka } from "../../../bench/peer/kafka.ts";
+import { classPath, startKafka } from "../../../../bench/peer/kafka.ts";
 
 const here = import.meta.dirname;
 const [seed = "1", steps = "120", file = join(here, "log.json.gz")] = process.argv.slice(2);

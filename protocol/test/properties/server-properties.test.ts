@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { describe, test } from "node:test";
 import fc from "fast-check";
-import { parseProperties } from "../../protocol/src/properties/server-properties.ts";
+import { parseProperties } from "../../src/properties/server-properties.ts";
 
 function parsed(source: string): Readonly<Record<string, string>> {
   const result = parseProperties(source);

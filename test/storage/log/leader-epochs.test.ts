@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { describe, it } from "node:test";
 import fc from "fast-check";
-import { LeaderEpochCache } from "../../src/storage/log/leader-epochs.ts";
+import { LeaderEpochCache } from "../../../src/storage/log/leader-epochs.ts";
 
 function cacheOf(...entries: readonly (readonly [number, number])[]): LeaderEpochCache {
   const cache = new LeaderEpochCache();
