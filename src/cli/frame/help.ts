@@ -4,6 +4,7 @@ import type { Noun } from "../nouns.ts";
 import { nouns, others, singles } from "../nouns.ts";
 import { exitCodes } from "./errors.ts";
 import { optionsOf, optionText, variableOf } from "./given.ts";
+import { wrapped } from "./text.ts";
 import type { OptionSpec, Verb } from "./verb.ts";
 import { fieldOf } from "./verb.ts";
 
@@ -88,7 +89,7 @@ export function pageOf(called: string, command: Verb): string {
 
 /** Wraps a paragraph, unless it is indented like a code block. */
 function paragraph(text: string): string {
-  return text.startsWith(" ") ? `${text}\n` : wrapped(text, "");
+  return text.startsWith(" ") ? `${text}\n` : wrapped(text.replace(/\s+/g, " "), "", LINE_COLUMNS);
 }
 
 function sentence(description: string): string {
@@ -108,18 +109,7 @@ function optionLine(name: string, spec: OptionSpec, variable: string | undefined
 function line(name: string, description: string, column = NAME_COLUMNS): string {
   const head = `  ${name}`;
   const indent = " ".repeat(column + 2);
-  const text = wrapped(description, indent).trimEnd();
+  const text = wrapped(description.replace(/\s+/g, " "), indent, LINE_COLUMNS).trimEnd();
   if (head.length + 1 > indent.length) return `${head}\n${text}`;
   return head.padEnd(indent.length) + text.slice(indent.length);
-}
-
-function wrapped(text: string, indent: string): string {
-  const lines: string[] = [];
-  let now = indent;
-  for (const word of text.split(/\s+/)) {
-    const isFull = now.length + word.length + 1 > LINE_COLUMNS && now.trim() !== "";
-    if (isFull) lines.push(now);
-    now = isFull || now === indent ? indent + word : `${now} ${word}`;
-  }
-  return `${[...lines, now].join("\n")}\n`;
 }

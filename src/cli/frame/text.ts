@@ -1,4 +1,4 @@
-// Helpers for text that people read: escaping, plurals and lists of names.
+// Helpers for text that people read: escaping, plurals, lists of names and word wrap.
 
 /** Control characters and bidirectional overrides. */
 const obeyed = /[\p{Cc}\u200e\u200f\u2028-\u202e\u2066-\u2069]/gu;
@@ -31,4 +31,18 @@ export function counted(count: number, what: string): string {
 export function namesInLine(names: readonly string[], max = 10): string {
   const rest = names.length - max;
   return rest <= 0 ? names.join(", ") : `${names.slice(0, max).join(", ")} and ${rest} more`;
+}
+
+/** Wraps text at spaces. The first line is indented by `first` and the others by `next`. */
+export function wrapped(text: string, first: string, width: number, next = first): string {
+  const lines: string[] = [];
+  let line = first;
+  for (const word of text.split(" ")) {
+    const isNew = line === first || line === next;
+    if (!isNew && line.length + 1 + word.length > width) {
+      lines.push(line);
+      line = next + word;
+    } else line += isNew ? word : ` ${word}`;
+  }
+  return [...lines, line, ""].join("\n");
 }

@@ -9,7 +9,7 @@ import type {
   RebalanceBegan,
   RebalanceOver,
 } from "../../../protocol/src/kafka/history-event.ts";
-import { counted, namesInLine, visible } from "../frame/text.ts";
+import { counted, namesInLine, visible, wrapped } from "../frame/text.ts";
 import { spanText } from "../frame/times.ts";
 import { causeOf, heldUpBy, clientText } from "./events.ts";
 
@@ -287,27 +287,13 @@ export function reportText(report: GroupReport, columns: number): string {
   const { group, state, now, slowest, lately } = report;
   const width = Math.min(columns, WIDTH_MAX);
   const behind = slowest === null ? "" : ` Lag is highest on ${slowest}.`;
-  const parts = [wrapped(`${group} is ${state}. ${now}${behind}`, "", width)];
+  const parts = [wrapped(visible(`${group} is ${state}. ${now}${behind}`), "", width)];
   for (const { from, to, rebalances, what, advice } of lately ?? []) {
     const time = from === to ? from : `${from} to ${to}`;
     parts.push(
-      `${time}, ${counted(rebalances, "rebalance")}\n${wrapped(what.join(" "), "  ", width)}` +
-        advice.map((each) => wrapped(`- ${each}`, "  ", width, "    ")).join(""),
+      `${time}, ${counted(rebalances, "rebalance")}\n${wrapped(visible(what.join(" ")), "  ", width)}` +
+        advice.map((each) => wrapped(`- ${visible(each)}`, "  ", width, "    ")).join(""),
     );
   }
   return parts.join("\n");
-}
-
-/** Wraps text. The first line is indented by `first` and the others by `next`. */
-function wrapped(text: string, first: string, width: number, next = first): string {
-  const lines: string[] = [];
-  let line = first;
-  for (const word of visible(text).split(" ")) {
-    const isNew = line === first || line === next;
-    if (!isNew && line.length + 1 + word.length > width) {
-      lines.push(line);
-      line = next + word;
-    } else line += isNew ? word : ` ${word}`;
-  }
-  return [...lines, line, ""].join("\n");
 }
