@@ -275,8 +275,8 @@ export class Transactions {
     const { producerEpoch, coordinatorEpoch } = epochs;
     const link = transactionLinkRef(out.workerIndex);
     const request = { producerId, producerEpoch, topicName, index };
-    const reply = yield* ask(link, "isUnderWay", request, LINK_TIMEOUT_MS);
-    const isAbandoned = reply.ok && reply.value.isUnderWay === false;
+    const reply = yield* ask(link, "isOngoing", request, LINK_TIMEOUT_MS);
+    const isAbandoned = reply.ok && reply.value.isOngoing === false;
     if (!isAbandoned || transaction.lastOffset !== Infinity) return;
     const marker = {
       producerId,

@@ -27,7 +27,7 @@ export type TransactionLinkEvents = BulkCasts & {
   marked: Answered<{ readonly replyTo: ReplyTo<PartitionsReply>; readonly count: number }>;
   searched: Cast<{
     readonly outcome: Outcome<boolean | null>;
-    readonly context: ReplyTo<{ readonly isUnderWay: boolean | null }>;
+    readonly context: ReplyTo<{ readonly isOngoing: boolean | null }>;
   }>;
   /** Sends everything that this run of turns has queued. */
   flushDue: Cast<Nothing>;

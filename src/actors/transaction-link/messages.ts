@@ -70,9 +70,9 @@ export type TransactionLinkProtocol = {
    * Checks whether any coordinator knows a transaction that has been open past the maximum timeout.
    * Returns null if some coordinators couldn't be reached.
    */
-  isUnderWay: Call<
+  isOngoing: Call<
     ProducerIdentity & PartitionOfTransaction,
-    { readonly isUnderWay: boolean | null }
+    { readonly isOngoing: boolean | null }
   >;
 
   // From this worker's broker actor.

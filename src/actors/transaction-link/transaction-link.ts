@@ -156,15 +156,15 @@ class TransactionLink implements Handlers<Self> {
 
   // ------------------------------------------------------------ to all coordinators
 
-  onIsUnderWay(args: Args<"isUnderWay">, replyTo: Reply<"isUnderWay">): void {
+  onIsOngoing(args: Args<"isOngoing">, replyTo: Reply<"isOngoing">): void {
     this.#out.run(this.#search(args), { context: replyTo, into: "searched" });
   }
 
   onSearched({ outcome, context }: Args<"searched">): void {
-    this.#out.reply(context, { isUnderWay: outcome.ok ? outcome.value : null });
+    this.#out.reply(context, { isOngoing: outcome.ok ? outcome.value : null });
   }
 
-  *#search(transaction: Args<"isUnderWay">): Routine<boolean | null> {
+  *#search(transaction: Args<"isOngoing">): Routine<boolean | null> {
     const { producerId, producerEpoch, topicName, index } = transaction;
     const { topicId, leaders } = this.#coordinators;
     const questions = leaders.map((nodeId, at) => {

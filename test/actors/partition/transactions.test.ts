@@ -367,9 +367,9 @@ describe("an abandoned transaction", () => {
     const stage = new Stage();
     begin(stage, 0);
     stage.harness.advance(MAX_MS);
-    assert.equal(stage.harness.unanswered("isUnderWay").length, 0);
+    assert.equal(stage.harness.unanswered("isOngoing").length, 0);
     stage.harness.advance(60_000);
-    stage.harness.answer("isUnderWay", { isUnderWay: false });
+    stage.harness.answer("isOngoing", { isOngoing: false });
     const [asked] = stage.harness.unanswered("writeMarkers");
     const marker = { producerId: 7, producerEpoch: 0, coordinatorEpoch: 0, isCommit: false };
     assert.deepEqual(asked?.args, {
@@ -389,11 +389,11 @@ describe("an abandoned transaction", () => {
     const stage = new Stage();
     begin(stage, 0);
     stage.harness.advance(MAX_MS + 60_000);
-    for (const isUnderWay of [null, true, null]) {
-      stage.harness.answer("isUnderWay", { isUnderWay });
+    for (const isOngoing of [null, true, null]) {
+      stage.harness.answer("isOngoing", { isOngoing });
       assert.equal(stage.harness.unanswered("writeMarkers").length, 0);
       stage.harness.advance(60_000);
     }
-    assert.equal(stage.harness.unanswered("isUnderWay").length, 1);
+    assert.equal(stage.harness.unanswered("isOngoing").length, 1);
   });
 });
