@@ -26,7 +26,7 @@ const quorumApi = { request: DescribeQuorumRequest, response: DescribeQuorumResp
 const producerIdApi = { request: InitProducerIdRequest, response: InitProducerIdResponse };
 
 /** Several times longer than a silent leader keeps its leadership. */
-const STANDS_STILL_MS = 14_000;
+const HANG_MS = 14_000;
 const ELECTION_TIMEOUT_MS = 4_000;
 const POOL_THREADS = 8;
 /** Half of the pool is for data, and half of that is for syncs. */
@@ -75,7 +75,7 @@ describe("the metadata of a cluster", () => {
     const { cluster, clients, before, leader, calm } = await started(t);
     const [index = 0] = await partitionsOf(clients[leader]!, leader + 1);
     const faults = cluster.faults[leader]!;
-    faults.arm({ kind: "stands still", pathHas: "/spread-", forMs: STANDS_STILL_MS });
+    faults.arm({ kind: "hang", pathHas: "/spread-", forMs: HANG_MS });
     let isOver = false;
     const produced = clients[leader]!.produce("spread", index, ["late"]).then(() => {
       isOver = true;
@@ -100,7 +100,7 @@ describe("the metadata of a cluster", () => {
     execFileSync("mkfifo", [pipe]);
     const writes: Promise<unknown>[] = [];
     for (const at of [leader, other]) {
-      cluster.faults[at]!.arm({ kind: "syncs stand still", pathHas: "", pipe });
+      cluster.faults[at]!.arm({ kind: "syncs hang", pathHas: "", pipe });
       for (const index of await partitionsOf(clients[at]!, at + 1)) {
         writes.push(clients[at]!.produce("spread", index, ["late"]));
       }

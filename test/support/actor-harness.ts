@@ -32,7 +32,7 @@ import { GatedDisk } from "./gated-disk.ts";
 import { VirtualClock } from "./virtual-clock.ts";
 
 /** A call made by the test. `outcome` is set when the reply arrives. */
-export class Asked<R> {
+export class PendingCall<R> {
   outcome: Outcome<R> | undefined;
 
   get answered(): boolean {
@@ -48,7 +48,7 @@ export class Asked<R> {
 }
 
 /** A message that a puppet received. */
-export type Heard = {
+export type ReceivedMessage = {
   /** `kind key`, as in "front-door 0". */
   readonly who: string;
   readonly message: string;
@@ -85,7 +85,7 @@ export class ActorHarness {
   readonly disk: GatedDisk;
   readonly worker: Worker;
   /** All messages that the puppets received, in order. */
-  readonly heard: Heard[] = [];
+  readonly heard: ReceivedMessage[] = [];
   readonly logged: Logged[] = [];
   /** Set when the worker has ended. */
   ended: WorkerEnd | undefined;
@@ -119,8 +119,8 @@ export class ActorHarness {
     kind: K,
     args: ArgsOf<P, K>,
     timeoutMs = Infinity,
-  ): Asked<ReplyOf<P, K>> {
-    const asked = new Asked<ReplyOf<P, K>>();
+  ): PendingCall<ReplyOf<P, K>> {
+    const asked = new PendingCall<ReplyOf<P, K>>();
     this.worker.askFromOutside<ReplyOf<P, K>>(to, kind, args, timeoutMs, (outcome) => {
       asked.outcome = outcome;
     });
@@ -152,14 +152,14 @@ export class ActorHarness {
     this.act((out) => out.reply(call.replyTo!, value));
   }
 
-  unanswered(message: string): Heard[] {
+  unanswered(message: string): ReceivedMessage[] {
     return this.heard.filter(
       (h) => h.message === message && h.replyTo !== undefined && !h.answered,
     );
   }
 
   /** Removes and returns the received messages, optionally only those with one name. */
-  take(message?: string): Heard[] {
+  take(message?: string): ReceivedMessage[] {
     const taken = this.heard.filter((h) => message === undefined || h.message === message);
     for (const heard of taken) this.heard.splice(this.heard.indexOf(heard), 1);
     return taken;

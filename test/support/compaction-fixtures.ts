@@ -23,7 +23,7 @@ export type Keyed = {
   readonly timestampMs?: number;
 };
 
-export type Found = Required<Keyed> & { readonly offset: number };
+export type StoredRecord = Required<Keyed> & { readonly offset: number };
 
 const bytesOf = (text: string | null): Uint8Array | null =>
   text === null ? null : Buffer.from(text);
@@ -109,9 +109,9 @@ export function* batchesOf(log: Log, from = log.logStartOffset): Routine<Uint8Ar
   return found;
 }
 
-export function recordsIn(batches: readonly Uint8Array[]): Found[] {
+export function recordsIn(batches: readonly Uint8Array[]): StoredRecord[] {
   return batches.flatMap((batch) => {
-    const found: Found[] = [];
+    const found: StoredRecord[] = [];
     const walk = recordsOf(batch);
     for (let step = walk.next(); ; step = walk.next()) {
       if (step.done === true) {
@@ -125,13 +125,13 @@ export function recordsIn(batches: readonly Uint8Array[]): Found[] {
   });
 }
 
-export function foundIn({ bytes }: Batch): Found[] {
+export function foundIn({ bytes }: Batch): StoredRecord[] {
   return recordsIn([bytes]);
 }
 
 /** Returns the last record of each key. */
-export function latest(records: readonly Found[]): Map<string, Found> {
-  const byKey = new Map<string, Found>();
+export function latest(records: readonly StoredRecord[]): Map<string, StoredRecord> {
+  const byKey = new Map<string, StoredRecord>();
   for (const record of records) if (record.key !== null) byKey.set(record.key, record);
   return byKey;
 }

@@ -14,14 +14,14 @@ import {
   batchSizeOf,
 } from "../../protocol/src/kafka/record-batch.ts";
 import { batchOf } from "../actors/partition/stage.ts";
-import type { Asked } from "./actor-harness.ts";
+import type { PendingCall } from "./actor-harness.ts";
 import { hasAgreed, ReplicaSet } from "./replica-set.ts";
-import type { Taken } from "./replica-set.ts";
+import type { InFlightReply } from "./replica-set.ts";
 
 const IN_FLIGHT_MAX = 5;
 const NODES = [1, 2, 3];
 
-type Sent = { readonly at: number; readonly asked: Asked<ProduceReply> };
+type Sent = { readonly at: number; readonly asked: PendingCall<ProduceReply> };
 type Message = { readonly sequence: number; offset: number | undefined; sent: Sent | undefined };
 
 export class ReplicaModel {
@@ -31,7 +31,7 @@ export class ReplicaModel {
   readonly #messages: Message[] = [];
   /** Requests that the producer stopped waiting for. Their acknowledgements are still binding. */
   #late: { readonly message: Message; readonly sent: Sent }[] = [];
-  #flying: { readonly id: number; readonly taken: Taken }[] = [];
+  #flying: { readonly id: number; readonly taken: InFlightReply }[] = [];
   /** Records that readers have seen. */
   readonly #seen = new Map<number, number>();
   readonly #highWatermarks = new Map<string, number>();

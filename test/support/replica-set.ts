@@ -29,7 +29,7 @@ import {
   topicConfig,
   TOPIC_ID,
 } from "../actors/partition/stage.ts";
-import type { Asked } from "./actor-harness.ts";
+import type { PendingCall } from "./actor-harness.ts";
 import { ActorHarness } from "./actor-harness.ts";
 import type { Position } from "./replica-node.ts";
 import { promptly, ReplicaNode } from "./replica-node.ts";
@@ -43,7 +43,7 @@ export type ReplicaSetOptions = {
 };
 
 /** A leader's reply that may not have reached the follower yet. */
-export type Taken = {
+export type InFlightReply = {
   readonly leaderEpoch: number;
   readonly at: LogPosition;
   readonly reply: ReplicaFetchReply;
@@ -52,7 +52,7 @@ export type Taken = {
 /**
  * True if the logs didn't diverge. Otherwise the follower's position means nothing to the leader.
  */
-export function hasAgreed({ reply }: Taken): boolean {
+export function hasAgreed({ reply }: InFlightReply): boolean {
   return reply.errorCode === 0 && reply.divergingEpoch === null;
 }
 
@@ -275,7 +275,7 @@ export class ReplicaSet {
   }
 
   /** Reads on a follower's behalf from the node that it considers its leader. */
-  take(id: number, maxBytes = 1_000_000): Taken {
+  take(id: number, maxBytes = 1_000_000): InFlightReply {
     const { endOffset: offset, lastEpoch } = this.positionOf(id);
     const { role } = this.#node(id);
     const { leaderEpoch } = role;
@@ -286,7 +286,7 @@ export class ReplicaSet {
   }
 
   /** Delivers the leader's reply to the follower. */
-  give(id: number, { leaderEpoch, at, reply }: Taken): Asked<FollowerReply> {
+  give(id: number, { leaderEpoch, at, reply }: InFlightReply): PendingCall<FollowerReply> {
     const { divergingEpoch, highWatermark, logStartOffset, records: batches } = reply;
     const isBehind = reply.errorCode === 1;
     if (divergingEpoch !== null || isBehind) {
@@ -299,7 +299,7 @@ export class ReplicaSet {
   }
 
   /** Like `give`, but also updates the follower's position from its reply. */
-  given(id: number, taken: Taken): FollowerReply {
+  given(id: number, taken: InFlightReply): FollowerReply {
     const { value } = this.give(id, taken);
     if (value.endOffset >= 0) this.#node(id).position = value;
     return value;
@@ -347,7 +347,7 @@ export class ReplicaSet {
     id: number,
     kind: K,
     args: ArgsOf<PartitionProtocol, K>,
-  ): Asked<ReplyOf<PartitionProtocol, K>> {
+  ): PendingCall<ReplyOf<PartitionProtocol, K>> {
     const node = this.node(id);
     const asked = node.ask(partition, kind, args);
     while (node.unanswered("writeCheckpoints").length > 0) {
@@ -361,7 +361,7 @@ export class ReplicaSet {
   produce(
     values: readonly string[] | Uint8Array,
     { acks = -1, at = this.leaderId } = {},
-  ): Asked<ProduceReply> {
+  ): PendingCall<ProduceReply> {
     const batch = values instanceof Uint8Array ? unpooled(values) : batchOf(values);
     return this.node(at).ask(partition, "produce", { batch, acks, produceVersion: 13 });
   }

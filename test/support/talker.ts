@@ -10,7 +10,7 @@ export const CLIENT_PORT = 9200;
 export const SHARED_PORT = 9199;
 
 /** An event that the actor received. */
-export type Heard = {
+export type PeerEvent = {
   readonly event: string;
   readonly nodeId?: number;
   readonly workerIndex?: number;
@@ -20,7 +20,7 @@ export type Heard = {
 
 /** Creates the actor, which also accepts client connections. */
 export function talkerOn(host: string, workerIndex: number) {
-  const heard: Heard[] = [];
+  const heard: PeerEvent[] = [];
   /** Set `isFull` to reject clients. */
   const talker = { isFull: false };
   const note = (event: string) => (args: object) => void heard.push({ event, ...args });

@@ -10,7 +10,7 @@ import { resolveBrokerSettings } from "../../../src/config/broker-config.ts";
 import type { MetadataRecord } from "../../../protocol/src/kafka/records/metadata-record.ts";
 import type { Disk } from "../../../src/runtime/ports.ts";
 import { memoryDisk } from "../../../src/storage/memory-disk.ts";
-import type { Heard } from "../../support/actor-harness.ts";
+import type { ReceivedMessage } from "../../support/actor-harness.ts";
 import { ActorHarness } from "../../support/actor-harness.ts";
 import { DiskByHand } from "../../support/disk-by-hand.ts";
 
@@ -154,7 +154,7 @@ export class Stage {
     }
   }
 
-  heard(message: string): Heard[] {
+  heard(message: string): ReceivedMessage[] {
     return this.harness.heard.filter((heard) => heard.message === message);
   }
 

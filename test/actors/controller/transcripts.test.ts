@@ -26,14 +26,14 @@ import {
   encodeMetadataRecord,
 } from "../../../protocol/src/kafka/records/metadata-record.ts";
 import type { Calls } from "../../../src/runtime/actor.ts";
-import type { Asked, Heard } from "../../support/actor-harness.ts";
+import type { PendingCall, ReceivedMessage } from "../../support/actor-harness.ts";
 import { ActorHarness } from "../../support/actor-harness.ts";
 import { execute, contextOf, idOf, settingsOf } from "./plan-context.ts";
 
 const directory = new URL("./transcripts/", import.meta.url);
 const rewrite = process.env["REWRITE_TRANSCRIPTS"] === "1";
 
-type Proposal = { readonly heard: Heard; readonly records: Uint8Array[] };
+type Proposal = { readonly heard: ReceivedMessage; readonly records: Uint8Array[] };
 
 class Stage {
   private readonly harness = new ActorHarness({
@@ -44,9 +44,9 @@ class Stage {
       [logDirectoryKind, "0"],
     ],
   });
-  private readonly asked: { readonly what: string; readonly answer: Asked<unknown> }[] = [];
+  private readonly asked: { readonly what: string; readonly answer: PendingCall<unknown> }[] = [];
   private proposals: Proposal[] = [];
-  private confirms: Heard[] = [];
+  private confirms: ReceivedMessage[] = [];
   private nextOffset = 0;
   /** Epoch of the latest proposed registration. */
   private brokerEpoch = -1;
@@ -221,11 +221,11 @@ class Stage {
   }
 
   /** The log directory replies immediately. */
-  private takeMessages(): readonly Heard[] {
+  private takeMessages(): readonly ReceivedMessage[] {
     const heard = this.harness.take();
     const asked = heard.findIndex(({ message }) => message === "scanForImport");
     if (asked === -1) return heard;
-    const [{ replyTo }] = heard.splice(asked, 1) as [Heard];
+    const [{ replyTo }] = heard.splice(asked, 1) as [ReceivedMessage];
     this.harness.act((out) => out.reply(replyTo!, success(this.scan)));
     return [...heard, ...this.takeMessages()];
   }

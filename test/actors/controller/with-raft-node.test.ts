@@ -16,7 +16,7 @@ import { ErrorCode } from "../../../protocol/src/kafka/error-codes.ts";
 import type { Calls } from "../../../src/runtime/actor.ts";
 import type { Disk } from "../../../src/runtime/ports.ts";
 import { SimDisk } from "../../../simulator/src/twins/disk.ts";
-import type { Asked } from "../../support/actor-harness.ts";
+import type { PendingCall } from "../../support/actor-harness.ts";
 import { ActorHarness } from "../../support/actor-harness.ts";
 import { settingsOf } from "./plan-context.ts";
 
@@ -79,7 +79,7 @@ class Life {
   ask<K extends Calls<ControllerProtocol>>(
     kind: K,
     args: ControllerProtocol[K]["args"],
-  ): Asked<ControllerProtocol[K]["reply"]> {
+  ): PendingCall<ControllerProtocol[K]["reply"]> {
     return this.harness.ask(controllerRef(), kind, args);
   }
 

@@ -3,7 +3,7 @@ import { test } from "node:test";
 import { durabilityActor, SYNCS_IN_FLIGHT } from "../../../src/actors/durability/durability.ts";
 import { durabilityRef } from "../../../src/actors/durability/messages.ts";
 import type { Outcome } from "../../../protocol/src/base/outcome.ts";
-import type { Asked } from "../../support/actor-harness.ts";
+import type { PendingCall } from "../../support/actor-harness.ts";
 import { ActorHarness } from "../../support/actor-harness.ts";
 
 const ref = durabilityRef(0);
@@ -12,7 +12,7 @@ const ref = durabilityRef(0);
 class Transcript {
   readonly harness = new ActorHarness({ kinds: [durabilityActor] });
   private readonly lines: string[] = [];
-  private readonly open: { who: string; asked: Asked<Outcome<null>> }[] = [];
+  private readonly open: { who: string; asked: PendingCall<Outcome<null>> }[] = [];
 
   constructor(logDirectories: readonly string[] = ["/data"]) {
     this.harness.disk.hold("datasync");

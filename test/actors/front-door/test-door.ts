@@ -16,7 +16,7 @@ import { Reader, Writer } from "../../../protocol/src/kafka/wire.ts";
 import { unpooled } from "../../../src/base/lease.ts";
 import type { Connection, ConnectionEvents, ListenerEvents } from "../../../src/runtime/ports.ts";
 import type { Authorizer } from "../../../src/security/authorizer.ts";
-import type { Heard } from "../../support/actor-harness.ts";
+import type { ReceivedMessage } from "../../support/actor-harness.ts";
 import { ActorHarness } from "../../support/actor-harness.ts";
 
 export const NODE_ID = 1;
@@ -268,7 +268,7 @@ export class TestDoor {
   }
 
   /** Unanswered calls with this message name, oldest first. */
-  asked(message: string): Heard[] {
+  asked(message: string): ReceivedMessage[] {
     return this.harness.unanswered(message);
   }
 

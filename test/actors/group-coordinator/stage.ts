@@ -9,7 +9,7 @@ import { ZERO_UUID } from "../../../protocol/src/base/uuid.ts";
 import type { GroupSettings } from "../../../src/config/group-config.ts";
 import type { Disk } from "../../../src/runtime/ports.ts";
 import { memoryDisk } from "../../../src/storage/memory-disk.ts";
-import type { Asked } from "../../support/actor-harness.ts";
+import type { PendingCall } from "../../support/actor-harness.ts";
 import type { ActorHarness } from "../../support/actor-harness.ts";
 import { TOPIC_ID, withPartition } from "../coordinator/stage.ts";
 import { groupConfig } from "../group/stage.ts";
@@ -42,7 +42,7 @@ export class CoordinatorStage {
   }
 
   ask<K extends keyof GroupRequests>(kind: K, args: GroupRequests[K]["args"]) {
-    return this.harness.ask(coordinator, kind, args) as Asked<GroupRequests[K]["reply"]>;
+    return this.harness.ask(coordinator, kind, args) as PendingCall<GroupRequests[K]["reply"]>;
   }
 
   commit(groupId: string, offset: number, topic = "t", partitionIndex = 0) {

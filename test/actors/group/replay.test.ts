@@ -7,7 +7,7 @@ import fc from "fast-check";
 import { isRefused } from "../../../src/actors/group/messages.ts";
 import type { JoinReply } from "../../../src/actors/group/messages.ts";
 import { ErrorCode } from "../../../protocol/src/kafka/error-codes.ts";
-import type { Asked } from "../../support/actor-harness.ts";
+import type { PendingCall } from "../../support/actor-harness.ts";
 import { GroupStage } from "./stage.ts";
 
 type Event =
@@ -43,7 +43,7 @@ const events: fc.Arbitrary<Event> = fc.oneof(
 /** Tracks the members by their latest responses. */
 class Crowd {
   readonly stage = new GroupStage({ config: { initialRebalanceDelayMs: 1_000 } });
-  readonly joins: (Asked<JoinReply> | undefined)[] = [];
+  readonly joins: (PendingCall<JoinReply> | undefined)[] = [];
   readonly instances: (string | null)[] = [];
 
   member(index: number): JoinReply | undefined {

@@ -27,7 +27,7 @@ import type { HistoryEvent } from "../../../protocol/src/kafka/history-event.ts"
 import { ErrorCode } from "../../../protocol/src/kafka/error-codes.ts";
 import { buildBatch } from "../../../protocol/src/kafka/record-batch.ts";
 import { ZERO_UUID } from "../../../protocol/src/base/uuid.ts";
-import type { Asked } from "../../support/actor-harness.ts";
+import type { PendingCall } from "../../support/actor-harness.ts";
 import { ActorHarness } from "../../support/actor-harness.ts";
 import { endMarker, GroupLog, toCommit } from "./group-log.ts";
 import { bytes, subscription } from "./member-bytes.ts";
@@ -52,13 +52,13 @@ export type Protocols = Readonly<Record<string, Uint8Array>>;
 type JoinOptions = Partial<Omit<JoinArgs, "protocols">> & { readonly protocols?: Protocols };
 
 /** Returns the reply, and fails if the request was refused. */
-export function answerOf<R>(asked: Asked<R | Refused>): R {
+export function answerOf<R>(asked: PendingCall<R | Refused>): R {
   const { value } = asked;
   assert.ok(!isRefused(value as object), `refused: ${inspect(value)}`);
   return value as R;
 }
 
-export function refusalOf(asked: Asked<unknown>): ErrorCode {
+export function refusalOf(asked: PendingCall<unknown>): ErrorCode {
   const value = asked.value as object;
   assert.ok(isRefused(value), `not refused: ${inspect(value)}`);
   return value.refused;
@@ -158,7 +158,7 @@ export class GroupStage {
 
   // ------------------------------------------------------------ requests
 
-  join(options: JoinOptions = {}): Asked<JoinReply> {
+  join(options: JoinOptions = {}): PendingCall<JoinReply> {
     const asked = this.joinAtOnce(options);
     // With no delay, the initial rebalance still waits for simultaneous joins.
     if (this.config.initialRebalanceDelayMs === 0) this.harness.advance(0);
@@ -184,14 +184,14 @@ export class GroupStage {
       ...more,
     });
     this.#soon();
-    return asked as Asked<JoinReply>;
+    return asked as PendingCall<JoinReply>;
   }
 
   sync(
     { memberId, generationId }: Pick<JoinReply, "memberId" | "generationId">,
     assignments: Readonly<Record<string, string>> = {},
     more: Partial<{ groupInstanceId: string; protocolType: string; protocolName: string }> = {},
-  ): Asked<SyncReply> {
+  ): PendingCall<SyncReply> {
     const asked = this.harness.ask(group, "syncGroup", {
       groupId: GROUP_ID,
       memberId,
@@ -206,7 +206,7 @@ export class GroupStage {
       ...more,
     });
     this.#soon();
-    return asked as Asked<SyncReply>;
+    return asked as PendingCall<SyncReply>;
   }
 
   heartbeat(
@@ -215,7 +215,7 @@ export class GroupStage {
   ): ErrorCode {
     const args = { groupId: GROUP_ID, memberId, generationId, groupInstanceId };
     const asked = this.harness.ask(group, "heartbeat", args);
-    return answerOf(asked as Asked<{ errorCode: ErrorCode } | Refused>).errorCode;
+    return answerOf(asked as PendingCall<{ errorCode: ErrorCode } | Refused>).errorCode;
   }
 
   leave(...members: readonly Partial<LeavingMember>[]): ErrorCode[] {
@@ -235,7 +235,7 @@ export class GroupStage {
   commit(
     offsets: Readonly<Record<string, number>>,
     more: Partial<Omit<CommitArgs, "topics">> & { metadata?: string; topicId?: string } = {},
-  ): Asked<PartitionErrors | Refused> {
+  ): PendingCall<PartitionErrors | Refused> {
     const { metadata = "", topicId = ZERO_UUID, ...rest } = more;
     const asked = this.harness.ask(group, "commitOffsets", {
       groupId: GROUP_ID,
@@ -248,7 +248,7 @@ export class GroupStage {
       ...rest,
     });
     this.#soon();
-    return asked as Asked<PartitionErrors | Refused>;
+    return asked as PendingCall<PartitionErrors | Refused>;
   }
 
   /** Commits offsets given as `{ "t-0": 5 }` in the producer's transaction. */
@@ -256,7 +256,7 @@ export class GroupStage {
     producerId: number,
     offsets: Readonly<Record<string, number>>,
     more: Partial<Omit<TransactionalCommitArgs, "topics">> & { topicId?: string } = {},
-  ): Asked<PartitionErrors | Refused> {
+  ): PendingCall<PartitionErrors | Refused> {
     const { topicId = ZERO_UUID, ...rest } = more;
     const asked = this.harness.ask(group, "commitInTransaction", {
       groupId: GROUP_ID,
@@ -272,7 +272,7 @@ export class GroupStage {
       ...rest,
     });
     if (!this.isHeld) this.settleInTransaction();
-    return asked as Asked<PartitionErrors | Refused>;
+    return asked as PendingCall<PartitionErrors | Refused>;
   }
 
   /**
@@ -317,7 +317,7 @@ export class GroupStage {
   fetch(args: Pick<FetchOffsetsArgs, "requireStable" | "topics">): Record<string, number> {
     const who = { groupId: GROUP_ID, memberId: null, memberEpoch: -1 };
     const asked = this.harness.ask(group, "fetchOffsets", { ...who, ...args });
-    const { topics } = answerOf(asked as Asked<FetchOffsetsReply | Refused>);
+    const { topics } = answerOf(asked as PendingCall<FetchOffsetsReply | Refused>);
     return Object.fromEntries(
       topics.flatMap(({ name, partitions }) =>
         partitions.map(({ partitionIndex, offset, errorCode }) => [
@@ -340,10 +340,10 @@ export class GroupStage {
     return isRefused(described) ? "unknown" : described.state;
   }
 
-  delete(): Asked<{ errorCode: ErrorCode } | Refused> {
+  delete(): PendingCall<{ errorCode: ErrorCode } | Refused> {
     const asked = this.harness.ask(group, "deleteGroup", { groupId: GROUP_ID });
     this.#soon();
-    return asked as Asked<{ errorCode: ErrorCode } | Refused>;
+    return asked as PendingCall<{ errorCode: ErrorCode } | Refused>;
   }
 
   deleteOffsets(topics: Readonly<Record<string, readonly number[]>>) {
@@ -352,7 +352,7 @@ export class GroupStage {
       topics: Object.entries(topics).map(([name, partitions]) => ({ name, partitions })),
     });
     this.#soon();
-    return asked as Asked<PartitionErrors | Refused>;
+    return asked as PendingCall<PartitionErrors | Refused>;
   }
 
   /** Returns the events that the group reported to the node's history. */
@@ -363,7 +363,8 @@ export class GroupStage {
 
   rebalances(): readonly Rebalance[] {
     const asked = this.harness.ask(group, "rebalances", { groupId: GROUP_ID });
-    return answerOf(asked as Asked<{ rebalances: readonly Rebalance[] } | Refused>).rebalances;
+    return answerOf(asked as PendingCall<{ rebalances: readonly Rebalance[] } | Refused>)
+      .rebalances;
   }
 
   // ------------------------------------------------------------ scenarios

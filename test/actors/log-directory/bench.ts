@@ -11,7 +11,7 @@ import type {
 import { logDirectoryRef } from "../../../src/actors/log-directory/messages.ts";
 import type { Outcome } from "../../../protocol/src/base/outcome.ts";
 import { memoryDisk } from "../../../src/storage/memory-disk.ts";
-import type { Asked } from "../../support/actor-harness.ts";
+import type { PendingCall } from "../../support/actor-harness.ts";
 import { ActorHarness } from "../../support/actor-harness.ts";
 import { DiskByHand } from "../../support/disk-by-hand.ts";
 
@@ -44,7 +44,7 @@ export class Bench {
     return harness;
   }
 
-  ask(nodeId = 1, asked: Partial<NewIdentity> = {}): Asked<Outcome<DirectoryFacts>> {
+  ask(nodeId = 1, asked: Partial<NewIdentity> = {}): PendingCall<Outcome<DirectoryFacts>> {
     const anyCluster = {
       nodeId,
       clusterId: null,

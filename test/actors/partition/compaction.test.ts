@@ -6,7 +6,7 @@ import { ErrorCode } from "../../../protocol/src/kafka/error-codes.ts";
 import { buildBatch, lastOffsetOf, recordsOf } from "../../../protocol/src/kafka/record-batch.ts";
 import { batchSizeOf } from "../../../protocol/src/kafka/record-batch.ts";
 import type { CompactionReport } from "../../../src/storage/log.ts";
-import type { Asked } from "../../support/actor-harness.ts";
+import type { PendingCall } from "../../support/actor-harness.ts";
 import { DiskByHand } from "../../support/disk-by-hand.ts";
 import { batchOf, DIRECTORY, LOG_FILE, NOW_MS, partition, record, Stage } from "./stage.ts";
 import type { StageOptions } from "./stage.ts";
@@ -40,7 +40,10 @@ function askToCompact(stage: Stage, more: Partial<typeof limits> = {}) {
 }
 
 /** Runs jobs until the pass ends. The limit on turns keeps a broken test from hanging. */
-function through(stage: Stage, asked: Asked<Outcome<CompactionReport>>): Outcome<CompactionReport> {
+function through(
+  stage: Stage,
+  asked: PendingCall<Outcome<CompactionReport>>,
+): Outcome<CompactionReport> {
   for (let turns = 0; !asked.answered && turns < 1_000; turns++) {
     stage.jobs.release();
     stage.harness.advance(0);

@@ -23,7 +23,7 @@ import type { Outcome } from "../../../protocol/src/base/outcome.ts";
 import type { Lease } from "../../../src/base/lease.ts";
 import { unpooled } from "../../../src/base/lease.ts";
 import { memoryDisk } from "../../../src/storage/memory-disk.ts";
-import type { Asked } from "../../support/actor-harness.ts";
+import type { PendingCall } from "../../support/actor-harness.ts";
 import { ActorHarness } from "../../support/actor-harness.ts";
 
 export const TOPIC_ID = "TTTTTTTTTTTTTTTTTTTTTA";
@@ -155,7 +155,7 @@ export class Stage {
     return new Stage({ config, disk: this.disk, settings });
   }
 
-  produce(batch: Uint8Array, { acks = -1, version = 13 } = {}): Asked<ProduceReply> {
+  produce(batch: Uint8Array, { acks = -1, version = 13 } = {}): PendingCall<ProduceReply> {
     return this.harness.ask(partition, "produce", {
       batch: unpooled(batch),
       acks,
@@ -170,7 +170,7 @@ export class Stage {
     return baseOffset;
   }
 
-  askFetch(fetchOffset: number, more: Partial<FetchArgs> = {}): Asked<FetchReply> {
+  askFetch(fetchOffset: number, more: Partial<FetchArgs> = {}): PendingCall<FetchReply> {
     return this.harness.ask(partition, "fetch", { ...plainFetch, fetchOffset, ...more });
   }
 

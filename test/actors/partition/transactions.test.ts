@@ -3,7 +3,7 @@ import { describe, test } from "node:test";
 import { frontDoorRef } from "../../../src/actors/front-door/messages.ts";
 import type { FetchReply, ProduceReply } from "../../../src/actors/partition/messages.ts";
 import { ErrorCode } from "../../../protocol/src/kafka/error-codes.ts";
-import type { Asked } from "../../support/actor-harness.ts";
+import type { PendingCall } from "../../support/actor-harness.ts";
 import { DiskByHand } from "../../support/disk-by-hand.ts";
 import { batchOf, LOG_FILE, partition, Stage } from "./stage.ts";
 
@@ -15,7 +15,7 @@ type Sent = {
 };
 
 /** Sends a transactional batch that starts at `sequence`. */
-function send(stage: Stage, sequence: number, sent: Sent = {}): Asked<ProduceReply> {
+function send(stage: Stage, sequence: number, sent: Sent = {}): PendingCall<ProduceReply> {
   const { producerId = 7, epoch: producerEpoch = 0, version = 12, count = 1 } = sent;
   const values = Array.from({ length: count }, (_, i) => `${producerId}/${sequence + i}`);
   const options = { producerId, producerEpoch, baseSequence: sequence, transactional: true };
@@ -33,7 +33,7 @@ function join(stage: Stage, errorCode: ErrorCode = 0): void {
 }
 
 /** Returns the base offset, or the negated error code. */
-function outcome({ value }: Asked<ProduceReply>): number {
+function outcome({ value }: PendingCall<ProduceReply>): number {
   return value.errorCode === 0 ? value.baseOffset : -value.errorCode;
 }
 
@@ -51,7 +51,11 @@ type Ended = {
   readonly version?: number;
 };
 
-function end(stage: Stage, isCommit: boolean, ended: Ended = {}): Asked<{ errorCode: number }> {
+function end(
+  stage: Stage,
+  isCommit: boolean,
+  ended: Ended = {},
+): PendingCall<{ errorCode: number }> {
   const { producerId = 7, epoch = 0, coordinatorEpoch = 3, version = 1 } = ended;
   const marker = { producerId, producerEpoch: epoch, coordinatorEpoch, isCommit };
   const args = { ...marker, transactionVersion: version };

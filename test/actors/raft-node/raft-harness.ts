@@ -7,7 +7,7 @@ import type { RaftNodeProtocol } from "../../../src/actors/raft-node/messages.ts
 import { raftNodeRef } from "../../../src/actors/raft-node/messages.ts";
 import { raftNodeActor } from "../../../src/actors/raft-node/raft-node.ts";
 import type { Disk, Peers, SocketAddress } from "../../../src/runtime/ports.ts";
-import type { Asked } from "../../support/actor-harness.ts";
+import type { PendingCall } from "../../support/actor-harness.ts";
 import { ActorHarness } from "../../support/actor-harness.ts";
 
 export const directory = "/data/gofka-metadata-0";
@@ -18,7 +18,7 @@ type CommittedMessage = {
   lastOffset: number;
 };
 type Options = { seed?: number; segmentBytes?: number; listen?: SocketAddress };
-export type Proposed = Asked<RaftNodeProtocol["propose"]["reply"]>;
+export type Proposed = PendingCall<RaftNodeProtocol["propose"]["reply"]>;
 
 /** Never connects to another node. */
 const noPeers: Peers = { listen: () => ({ close: (done) => done() }), connect: () => {} };

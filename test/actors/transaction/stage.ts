@@ -13,7 +13,7 @@ import type { TransactionSettings } from "../../../src/config/broker-config.ts";
 import { ErrorCode } from "../../../protocol/src/kafka/error-codes.ts";
 import type { Disk } from "../../../src/runtime/ports.ts";
 import { memoryDisk } from "../../../src/storage/memory-disk.ts";
-import type { ActorHarness, Asked, Heard } from "../../support/actor-harness.ts";
+import type { ActorHarness, PendingCall, ReceivedMessage } from "../../support/actor-harness.ts";
 import { TOPIC_ID, withPartition } from "../coordinator/stage.ts";
 
 type P = TransactionCoordinatorProtocol;
@@ -77,11 +77,11 @@ export class TransactionStage {
     });
   }
 
-  ask<K extends keyof P>(kind: K, args: P[K]["args"]): Asked<P[K]["reply"]> {
+  ask<K extends keyof P>(kind: K, args: P[K]["args"]): PendingCall<P[K]["reply"]> {
     const asked = this.harness.ask(coordinator, kind as never, args as never);
     this.#locate();
     this.harness.advance(0);
-    return asked as Asked<P[K]["reply"]>;
+    return asked as PendingCall<P[K]["reply"]>;
   }
 
   /** Answers partition lookups for the broker actor. */
@@ -124,7 +124,7 @@ export class TransactionStage {
     producer: ProducerIdentity,
     partitions: readonly PartitionOfTransaction[] = [p0],
     { transactionalId = "t", verifyOnly = false, transactionVersion = 2, waitMs = 0 } = {},
-  ): Asked<{ readonly errorCodes: readonly ErrorCode[] }> {
+  ): PendingCall<{ readonly errorCodes: readonly ErrorCode[] }> {
     const { producerId, producerEpoch } = producer;
     const id = { transactionalId, producerId, producerEpoch };
     const args = { ...id, partitions, verifyOnly, transactionVersion, waitMs };
@@ -154,7 +154,7 @@ export class TransactionStage {
   // ------------------------------------------------------------ markers
 
   /** The marker writes in flight. */
-  get markers(): readonly Heard[] {
+  get markers(): readonly ReceivedMessage[] {
     return this.harness.unanswered("writeMarkers");
   }
 

@@ -17,7 +17,7 @@ import {
   recordCountOf,
 } from "../../../protocol/src/kafka/record-batch.ts";
 import type { BatchOptions } from "../../../protocol/src/kafka/record-batch.ts";
-import type { Found, Keyed } from "../../support/compaction-fixtures.ts";
+import type { StoredRecord, Keyed } from "../../support/compaction-fixtures.ts";
 import {
   batchesOf,
   compact,
@@ -32,7 +32,7 @@ import { logNames, LogHarness } from "../../support/log-harness.ts";
 const compacted = { cleanupPolicy: ["compact"] as const };
 
 class Fixture extends LogHarness {
-  readonly written: Found[] = [];
+  readonly written: StoredRecord[] = [];
 
   put(records: readonly Keyed[], options: BatchOptions = {}): void {
     const batch = keyedBatch(this.log.logEndOffset, records, options);
@@ -54,7 +54,7 @@ class Fixture extends LogHarness {
     return this.driver.run(batchesOf(this.log, from));
   }
 
-  records(from?: number): Found[] {
+  records(from?: number): StoredRecord[] {
     return recordsIn(this.batches(from));
   }
 }
@@ -63,7 +63,7 @@ function fixtureOf(changes: ConstructorParameters<typeof LogHarness>[0] = {}): F
   return new Fixture({ ...compacted, segmentMs: 900_000, ...changes });
 }
 
-const summarize = (records: readonly Found[]): string[] =>
+const summarize = (records: readonly StoredRecord[]): string[] =>
   records.map(({ offset, key, value }) => `${offset} ${key}=${value}`);
 
 describe("compaction", () => {

@@ -9,7 +9,7 @@ import type { Routine } from "../../../src/runtime/routine.ts";
 import type { SimDisk } from "../../../simulator/src/twins/disk.ts";
 import { Log } from "../../../src/storage/log.ts";
 import type { LogSettings, RecoveryReport } from "../../../src/storage/log.ts";
-import type { Found } from "../../support/compaction-fixtures.ts";
+import type { StoredRecord } from "../../support/compaction-fixtures.ts";
 import {
   batchesOf,
   compact,
@@ -34,7 +34,7 @@ const settings = { deleteRetentionMs: 0, chunkBytes: 500 };
 type Ending = "kill" | "power cut";
 
 class Story {
-  readonly written: Found[] = [];
+  readonly written: StoredRecord[] = [];
   /**
    * Offsets below `durableEnd` survive a power failure, and those below `writtenEnd` survive a
    * kill.

@@ -10,7 +10,7 @@ export const FAULT_VARIABLE = "GOFKA_TEST_FAULT_FILE";
 export type Fault = {
   /** The fault fires on the next write to a path that contains this string. */
   readonly pathHas: string;
-  readonly kind: "exception" | "assertion" | "silent end" | "stands still" | "syncs stand still";
+  readonly kind: "exception" | "assertion" | "silent end" | "hang" | "syncs hang";
   /** Duration of a worker's stall. */
   readonly forMs?: number;
   /** Named pipe (mkfifo) that hanging syncs block on until the fault is lifted. */

@@ -15,7 +15,7 @@ const faultFile = process.env[FAULT_VARIABLE] ?? "";
 
 export const createWorker: CreateWorker = (ports, settings, events) => {
   const disk = diskFor(ports, settings as RealWorkerSettings);
-  if (ports.links.workerIndex < ports.links.workerCount) letSyncsStandStill();
+  if (ports.links.workerIndex < ports.links.workerCount) hangSyncs();
   const faulty: typeof disk = {
     ...disk,
     submit: (request, done) => {
@@ -29,7 +29,7 @@ export const createWorker: CreateWorker = (ports, settings, events) => {
 function throwIfArmed(request: DiskRequest): void {
   if (request.operation !== "write") return;
   const fault = armed();
-  if (fault === undefined || fault.kind === "syncs stand still") return;
+  if (fault === undefined || fault.kind === "syncs hang") return;
   if (!request.args.path.includes(fault.pathHas)) return;
   unlinkSync(faultFile);
   switch (fault.kind) {
@@ -39,7 +39,7 @@ function throwIfArmed(request: DiskRequest): void {
       throw new AssertionFailed("planted by a test");
     case "silent end":
       return process.exit(3);
-    case "stands still":
+    case "hang":
       return void Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, fault.forMs);
   }
 }
@@ -48,7 +48,7 @@ function throwIfArmed(request: DiskRequest): void {
  * Simulates a hanging disk. Each sync signals its arrival and blocks a pool thread until the other
  * end of the pipe is opened.
  */
-function letSyncsStandStill(): void {
+function hangSyncs(): void {
   const { fdatasync } = fs;
   const patched: { fdatasync: unknown } = fs;
   patched.fdatasync = (fd: number, done: fs.NoParamCallback): void => {

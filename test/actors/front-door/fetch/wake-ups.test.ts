@@ -8,7 +8,7 @@ import * as fc from "fast-check";
 import { HighWatermark } from "../../../../src/actors/partition/replica.ts";
 import { ConsumerWatches } from "../../../../src/actors/partition/watches.ts";
 import { FetchRequest, FetchResponse } from "../../../../protocol/src/kafka/messages/01-fetch.ts";
-import type { Heard } from "../../../support/actor-harness.ts";
+import type { ReceivedMessage } from "../../../support/actor-harness.ts";
 import { door, fetchRequest } from "./helpers.ts";
 import type { TestClient, TestDoor } from "../test-door.ts";
 import { batch, fetched, topicId } from "../test-door.ts";
@@ -28,7 +28,7 @@ class RemoteWorker {
     };
   });
   readonly #door: TestDoor;
-  readonly #toHere: Heard[] = [];
+  readonly #toHere: ReceivedMessage[] = [];
   readonly #toDoor: (() => void)[] = [];
 
   constructor(d: TestDoor) {

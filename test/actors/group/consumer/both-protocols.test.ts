@@ -7,7 +7,7 @@ import fc from "fast-check";
 import type { GroupRequests } from "../../../../src/actors/group/messages.ts";
 import { isRefused } from "../../../../src/actors/group/messages.ts";
 import { ErrorCode } from "../../../../protocol/src/kafka/error-codes.ts";
-import type { Asked } from "../../../support/actor-harness.ts";
+import type { PendingCall } from "../../../support/actor-harness.ts";
 import { assignmentBytes, ClassicClient, GROUP, GroupStage, Member } from "./stage.ts";
 
 const PARTITIONS = 4;
@@ -16,7 +16,7 @@ const config = { "group.initial.rebalance.delay.ms": "0" };
 const topics = { t: PARTITIONS };
 const ROUNDS_MAX = 40;
 
-type Reply<K extends keyof GroupRequests> = Asked<GroupRequests[K]["reply"]>;
+type Reply<K extends keyof GroupRequests> = PendingCall<GroupRequests[K]["reply"]>;
 
 interface Player {
   isIn: boolean;

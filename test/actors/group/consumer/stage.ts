@@ -34,7 +34,7 @@ import { ConsumerProtocolAssignment } from "../../../../protocol/src/kafka/recor
 import { ConsumerProtocolSubscription } from "../../../../protocol/src/kafka/records/consumer-protocol/consumer-protocol-subscription.ts";
 import { Writer } from "../../../../protocol/src/kafka/wire.ts";
 import { ActorHarness } from "../../../support/actor-harness.ts";
-import type { Asked } from "../../../support/actor-harness.ts";
+import type { PendingCall } from "../../../support/actor-harness.ts";
 
 export const GROUP = "g";
 const COORDINATOR = "offsets-0";
@@ -109,7 +109,7 @@ export class GroupStage {
   ask<K extends keyof GroupRequests>(
     kind: K,
     args: GroupRequests[K]["args"],
-  ): Asked<GroupRequests[K]["reply"]> {
+  ): PendingCall<GroupRequests[K]["reply"]> {
     const asked = this.harness.ask<GroupRequests, K>(this.ref, kind, args);
     this.#storeAll();
     return asked;
@@ -331,7 +331,7 @@ export class ClassicClient {
     };
   }
 
-  askToJoin(more: Partial<JoinArgs> = {}): Asked<GroupRequests["joinGroup"]["reply"]> {
+  askToJoin(more: Partial<JoinArgs> = {}): PendingCall<GroupRequests["joinGroup"]["reply"]> {
     const asked = this.stage.ask("joinGroup", this.joinArgs(more));
     // The initial rebalance waits for simultaneous joins.
     this.stage.harness.advance(0);
