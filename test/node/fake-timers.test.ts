@@ -49,8 +49,8 @@ describe("a node in a test with fake timers", () => {
       each.status === "rejected" ? (each.reason as Error) : undefined,
     );
     assert.ok(started instanceof StartRefused);
-    assert.match(started.message, /^cannot start: process\.nextTick is a fake one/);
-    assert.match(stopped!.message, /^cannot stop: process\.nextTick is a fake one/);
+    assert.match(started.message, /^cannot start: process\.nextTick is faked/);
+    assert.match(stopped!.message, /^cannot stop: process\.nextTick is faked/);
     await running.stop();
   });
 });

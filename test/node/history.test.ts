@@ -39,6 +39,6 @@ it("reports who created, changed and deleted a topic, and rejects invalid querie
   for (const query of ["topic=a&topics=b", "limit=many", "curves=week", "node=x"]) {
     const refused = await ask(query);
     assert.equal(refused.status, 400, query);
-    assert.match(await refused.text(), /takes topic=NAME/);
+    assert.match(await refused.text(), /accepts topic=NAME/);
   }
 });

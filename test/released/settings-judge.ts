@@ -32,7 +32,7 @@ export async function judgeOf(root: string): Promise<(setting: Setting) => Verdi
     await import(join(root, "src/config", file));
   const broker = (await load("broker-config.ts")) as typeof Broker;
   const changes = (await load("broker-changes.ts")) as typeof Changes;
-  const groups = (await load("group-overrides.ts")) as typeof Groups;
+  const groups = (await load("group-config.ts")) as typeof Groups;
   const topics = (await load("topic-config.ts")) as typeof Topics;
   const keys = (await load("keys.ts")) as typeof Keys;
   const known = (await load("known-keys.ts")) as typeof Known;
