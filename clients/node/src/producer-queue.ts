@@ -1,5 +1,6 @@
 // A producer's state for one partition: its queued batches, in-flight batches and sequence numbers.
 
+import type { TimerHandle } from "../../../protocol/src/ports.ts";
 import type { ClientBatch, ProducerIdentity } from "./producer-batch.ts";
 
 export type PartitionQueue = {
@@ -25,6 +26,7 @@ export type PartitionQueue = {
   /** Guards against reentering `pump` when a batch settles synchronously. */
   pumping: boolean;
   lingers: boolean;
+  lingerTimer: TimerHandle | undefined;
 };
 
 export function emptyQueue(
@@ -47,6 +49,7 @@ export function emptyQueue(
     retrying: false,
     pumping: false,
     lingers: false,
+    lingerTimer: undefined,
   };
 }
 

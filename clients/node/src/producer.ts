@@ -143,9 +143,10 @@ export class Producer {
     const { clock } = this.cluster.ports;
     const leave = (): void => {
       partition.lingers = false;
+      partition.lingerTimer = undefined;
       this.pump(partition);
     };
-    if (this.options.lingerMs > 0) clock.startTimer(this.options.lingerMs, leave);
+    if (this.options.lingerMs > 0) partition.lingerTimer = clock.startTimer(this.options.lingerMs, leave);
     else clock.soon(leave);
   }
 
@@ -163,6 +164,16 @@ export class Producer {
   /** Sends queued batches without waiting for `lingerMs`. */
   flush(): void {
     this.pumpAll();
+  }
+
+  /** Cancels the linger timers, which would keep the process alive. Flush or abandon first. */
+  stopLingering(): void {
+    for (const partition of this.partitions.values()) {
+      if (partition.lingerTimer === undefined) continue;
+      this.cluster.ports.clock.stopTimer(partition.lingerTimer);
+      partition.lingerTimer = undefined;
+      partition.lingers = false;
+    }
   }
 
   /** Switches to this identity. Partitions that already use it keep their sequence numbers. */

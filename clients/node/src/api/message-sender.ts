@@ -123,6 +123,7 @@ export class MessageSender implements TicketOwner {
     this.#unplaced.clear();
     this.#refuseAll(waiting, new ClientError("refused", code, about));
     this.#producer.abandon(code);
+    this.#producer.stopLingering();
   }
 
   // ------------------------------------------------------------ ticket callbacks

@@ -2,6 +2,7 @@
 
 import { strict as assert } from "node:assert";
 import { after, before, describe, it } from "node:test";
+import { realClock } from "../../../../protocol/src/adapters/clock.ts";
 import { ClientError, Kafka } from "../../src/index.ts";
 import type { KafkaProducer, Message, ProducerOptions } from "../../src/index.ts";
 import { readFetched } from "../../src/fetched-records.ts";
@@ -184,6 +185,19 @@ describe("send", () => {
     assert.match(error.message, /call connect\(\) to use it again/);
     await producer.connect();
     await producer.disconnect();
+  });
+
+  it("stops its linger timer on disconnect, so the process can exit", async (t) => {
+    const topic = await newTopic();
+    const started = t.mock.method(realClock, "startTimer");
+    const stopped = t.mock.method(realClock, "stopTimer");
+    const producer = new Kafka({ brokers: node.bootstrapServers }).producer({ linger: 60_000 });
+    const sent = producer.send({ topic, messages: [{ value: "only" }] });
+    await producer.disconnect();
+    await sent;
+    const linger = started.mock.calls.findLast(({ arguments: [delayMs] }) => delayMs === 60_000);
+    assert.ok(linger !== undefined);
+    assert.ok(stopped.mock.calls.some(({ arguments: [timer] }) => timer === linger.result));
   });
 
   it("delivers messages sent before the connection was open", async () => {
