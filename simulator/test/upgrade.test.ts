@@ -1,6 +1,6 @@
 // Rolling upgrades in simulated clusters. Nodes that support only `gofka.version` 1 are stopped in
 // various ways and restart with the current version, in any order. Some are rolled back in between
-// (ADR 0018). test/released/upgrade.test.ts does this once with a released version.
+// (ADR 0018). test/released/upgrade.long.test.ts does this once with a released version.
 
 import assert from "node:assert/strict";
 import { test } from "node:test";

@@ -5,7 +5,7 @@
 //   node test/foreign/kill-leaders.ts [--rounds 200] [--minutes 30]
 //
 // Stops at whichever limit comes first. `npm test` runs a short version:
-// test/node/leader-failover.test.ts.
+// test/node/leader-failover.long.test.ts.
 
 import { parseArgs } from "node:util";
 import { killed, paused } from "../support/failover/story.ts";

@@ -146,7 +146,8 @@ export class Producer {
       partition.lingerTimer = undefined;
       this.pump(partition);
     };
-    if (this.options.lingerMs > 0) partition.lingerTimer = clock.startTimer(this.options.lingerMs, leave);
+    if (this.options.lingerMs > 0)
+      partition.lingerTimer = clock.startTimer(this.options.lingerMs, leave);
     else clock.soon(leave);
   }
 
