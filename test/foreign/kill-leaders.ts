@@ -4,7 +4,7 @@
 //
 //   node test/foreign/kill-leaders.ts [--rounds 200] [--minutes 30]
 //
-// Stops at whichever limit comes first. `npm test` runs a short version:
+// Stops at whichever limit comes first. `npm run test:long` runs a short version:
 // test/node/leader-failover.long.test.ts.
 
 import { parseArgs } from "node:util";

@@ -1,5 +1,5 @@
 // Runs docs/examples in a fresh project, set up as a user would: `npm init`, then the packed
-// package and the test runners from npm. Part of `npm test`.
+// package and the test runners from npm. Part of `npm run test:long`.
 //
 //   node test/foreign/test-runners.ts
 

@@ -42,7 +42,7 @@ export type PlantedBug = {
 };
 
 export type ClusterBug = Omit<PlantedBug, "provoke"> & {
-  /** Smallest seed known to find the bug (see `--zoo`). `npm test` starts with it. */
+  /** Smallest seed known to find the bug (see `--zoo`). The tests start with it. */
   readonly seed: number;
   /** Cluster in which the bug shows up quickly. */
   readonly provoke: ClusterOverrides;

@@ -1,4 +1,4 @@
-// Bugs to plant in the real Reader. fuzz.test.ts checks that the fuzzer finds each of them.
+// Bugs to plant in the real Reader. fuzz.long.test.ts checks that the fuzzer finds each of them.
 
 import { Reader } from "../../../src/kafka/wire.ts";
 
