@@ -1,4 +1,4 @@
-// The smoke test that `npm test` runs against a node started from source. kafkajs creates a topic
+// The smoke test that `npm run test:long` runs against a node started from source. kafkajs creates a topic
 // and produces, and the TypeScript client produces more and reads everything back. Requires only
 // npm packages. If kcat is installed, it reads the topic too.
 

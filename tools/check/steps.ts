@@ -49,7 +49,7 @@ export const stages: readonly (readonly Step[])[] = [
       ...program("fuzzer: 60 s", "protocol/test/kafka/fuzz/main.ts", "--minutes=1", "--seed=1"),
       isLong: true,
     },
-    program("other clients: smoke test", "test/foreign/smoke.ts"),
+    { ...program("other clients: smoke test", "test/foreign/smoke.ts"), isLong: true },
     {
       ...program("examples: node:test, Vitest and Jest", "test/foreign/test-runners.ts"),
       covers: ["src/library/index.ts", "docs/examples", "test/foreign/test-runners.ts"],

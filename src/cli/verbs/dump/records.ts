@@ -69,7 +69,7 @@ function rowsOf(batch: Uint8Array, kind: StoredKind) {
     if (done === true) return value.ok ? rows : undefined;
     const headers = value.headers.map((header) => ({
       name: header.key,
-      value: header.value === null ? null : (textOf(header.value) ?? "(binary)"),
+      value: header.value === null ? null : (textOf(header.value) ?? "(no text)"),
     }));
     const { offset, timestamp: time } = value;
     rows.push({ offset, time, ...readStored(value, kind, isControl(batch)), headers });
