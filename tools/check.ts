@@ -8,7 +8,7 @@
 // `--changed` compares the working tree with the point where it left the upstream branch, or main.
 // `--list` prints the selection without running it.
 
-import { execFileSync, spawnSync } from "node:child_process";
+import { spawnSync } from "node:child_process";
 import { existsSync, readFileSync } from "node:fs";
 import { join, posix } from "node:path";
 import { parseArgs } from "node:util";
@@ -16,6 +16,7 @@ import { compileCache } from "../test/support/node-process.ts";
 import { affectedFiles } from "./check/affected.ts";
 import type { Step } from "./check/steps.ts";
 import { runStage, secondsSince, stages } from "./check/steps.ts";
+import { git } from "./git.ts";
 import { products, repositoryFiles, within } from "./products.ts";
 
 type Selection = {
@@ -26,16 +27,12 @@ type Selection = {
 /** Folders of `test/` that start real processes. `npm test -- src` leaves them out. */
 const endToEnd = /^test\/(?:(?:bench|cli|contract|node|release|released)\/|[^/]+$)/;
 
-function git(...words: readonly string[]): string {
-  return execFileSync("git", words, { encoding: "utf8", stdio: ["ignore", "pipe", "ignore"] });
-}
-
 function changedFiles(): readonly string[] {
-  const branch = git("branch", "--show-current").trim();
-  const upstream = git("for-each-ref", "--format=%(upstream)", `refs/heads/${branch}`).trim();
-  const base = git("merge-base", "HEAD", upstream || "main").trim();
-  const edited = git("diff", "-z", "--name-only", "--no-renames", base);
-  return (edited + git("ls-files", "-z", "--others", "--exclude-standard"))
+  const branch = git(".", "branch", "--show-current");
+  const upstream = git(".", "for-each-ref", "--format=%(upstream)", `refs/heads/${branch}`);
+  const base = git(".", "merge-base", "HEAD", upstream || "main");
+  const edited = git(".", "diff", "-z", "--name-only", "--no-renames", base);
+  return (edited + git(".", "ls-files", "-z", "--others", "--exclude-standard"))
     .split("\0")
     .filter(Boolean);
 }
@@ -72,10 +69,8 @@ function runTests(files: readonly string[]): number {
   const options = ["--test-reporter=spec", "--test-concurrency=2", "--test-timeout=300000"];
   // Each test file is a process that loads much of the source, so they share compiled code.
   const env = { ...compileCache, ...process.env };
-  const stdio = ["ignore", "inherit", "inherit"] as const;
-  return (
-    spawnSync("node", ["--test", ...options, ...files], { stdio: [...stdio], env }).status ?? 1
-  );
+  const words = ["--test", ...options, ...files];
+  return spawnSync("node", words, { stdio: ["ignore", "inherit", "inherit"], env }).status ?? 1;
 }
 
 async function check(): Promise<number> {

@@ -1,9 +1,7 @@
 // The TypeScript products in this repository, and their files. The test runner, the house rules and
 // the coverage report all take them from here.
 
-import { execFileSync } from "node:child_process";
-import { existsSync } from "node:fs";
-import { join } from "node:path";
+import { workingFiles } from "./git.ts";
 
 export type Product = {
   /** The argument of `npm test -- FOLDER`. */
@@ -35,9 +33,5 @@ export const isTest = (path: string): boolean => products.some(({ tests }) => wi
 
 /** Lists all TypeScript files but the docs' examples. Git finds them, so no new folder is missed. */
 export function repositoryFiles(root: string): readonly string[] {
-  const words = ["ls-files", "-z", "--cached", "--others", "--exclude-standard", "*.ts", ":!docs"];
-  return execFileSync("git", words, { cwd: root, encoding: "utf8" })
-    .split("\0")
-    .filter((path) => path !== "" && existsSync(join(root, path)))
-    .toSorted();
+  return workingFiles(root, "*.ts", ":!docs").toSorted();
 }

@@ -1,14 +1,10 @@
 // Version numbers for builds between releases. npm and pip treat files with the same version as the
 // same package, so each commit gets its own.
 
-import { execFileSync } from "node:child_process";
-import { cpSync, existsSync, readFileSync, symlinkSync, writeFileSync } from "node:fs";
+import { cpSync, readFileSync, symlinkSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
+import { git, workingFiles } from "../git.ts";
 import { currentVersion, setVersion } from "./places.ts";
-
-function git(root: string, ...words: string[]): string {
-  return execFileSync("git", words, { cwd: root, encoding: "utf8", maxBuffer: 2 ** 26 }).trim();
-}
 
 /**
  * After 0.1.0, commit number 812 is `0.1.1-dev.812.g1a2b3c4d`: newer than the last release, and older than the next.
@@ -24,12 +20,7 @@ export function developmentVersion(root: string, nowMs = Date.now()): string {
 
 /** Copies the repository's files to `copy` and prepares them for packing. */
 export function copyWithVersion(root: string, copy: string, version: string): void {
-  const files = git(root, "ls-files", "-z", "--cached", "--others", "--exclude-standard").split(
-    "\0",
-  );
-  for (const file of files) {
-    if (file !== "" && existsSync(join(root, file))) cpSync(join(root, file), join(copy, file));
-  }
+  for (const file of workingFiles(root)) cpSync(join(root, file), join(copy, file));
   symlinkSync(join(root, "node_modules"), join(copy, "node_modules"), "junction");
   setVersion(copy, currentVersion(root), version);
   // npm warns about this script when it installs a tarball. Only installs from a clone need it.
