@@ -1,7 +1,8 @@
 // The envelope that carries messages between workers. Its head is a msgpack list of messages in
 // which each byte blob is replaced by an index. The blobs travel next to it. A blob that's the only
 // lease on its buffer is transferred. Any other blob is copied. A lease always ends at the sender
-// and arrives as a new one, if its buffer is large enough to pool, and borrowed bytes arrive as a plain copy.
+// and arrives as a new one if its buffer is large enough to pool. Borrowed bytes arrive as a plain
+// copy.
 
 // The main "msgpackr" entry also loads streams and a native string decoder, which we don't need.
 import { addExtension, Packr } from "msgpackr/pack";

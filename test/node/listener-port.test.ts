@@ -44,13 +44,13 @@ async function mustHold(...args: Parameters<typeof hold>): Promise<HeldListeners
 }
 
 async function listening(): Promise<{ port: number; close: () => Promise<void> }> {
-  const nobody = { bytes: () => {}, drained: () => {}, closed: () => {} };
+  const ignoreEvents = { bytes: () => {}, drained: () => {}, closed: () => {} };
   return new Promise((resolve, reject) => {
     const events: ListenerEvents = {
       listening: ({ port }) =>
         resolve({ port, close: () => new Promise((done) => listener.close(done)) }),
       failed: reject,
-      connection: () => nobody,
+      connection: () => ignoreEvents,
     };
     const listener = tcpSockets.listen({ host: "127.0.0.1", port: 0, shared: true }, events);
   });

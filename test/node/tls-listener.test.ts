@@ -76,9 +76,9 @@ describe("a listener with TLS", () => {
     using bob = await as("bob");
     await assert.rejects(bob.createTopic("his"), /TOPIC_AUTHORIZATION_FAILED/);
     const own = readFileSync(await authority.sign("UNRULY"));
-    const nobody = connect({ port: node.port, key: own, cert: own, rejectUnauthorized: false });
-    nobody.write(new Uint8Array(8));
-    await once(nobody, "close");
+    const untrusted = connect({ port: node.port, key: own, cert: own, rejectUnauthorized: false });
+    untrusted.write(new Uint8Array(8));
+    await once(untrusted, "close");
   });
 
   it("uses replaced files for new connections, and keeps the old ones if they are invalid", async (t) => {

@@ -101,7 +101,7 @@ export const streamsBugs: readonly ClusterBug[] = [
         GroupConsumer.prototype,
         "forTransaction",
         (kept: GroupConsumer["forTransaction"]) =>
-          function nobody(this: GroupConsumer, ...words: Parameters<typeof kept>) {
+          function withoutMember(this: GroupConsumer, ...words: Parameters<typeof kept>) {
             const identity = () => ({ memberId: "", generationId: -1, groupInstanceId: null });
             return { ...kept.apply(this, words), identity };
           },

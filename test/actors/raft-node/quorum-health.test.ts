@@ -126,8 +126,8 @@ describe("quorum health", () => {
     }
     assert.equal(health.leaderSinceMs, SINCE_MS + 5000);
     assert.deepEqual(lines, []);
-    const nobody = { ...other, leaderId: null };
-    health.check(nobody as unknown as RaftState, times, SINCE_MS + 16_000);
+    const leaderless = { ...other, leaderId: null };
+    health.check(leaderless as unknown as RaftState, times, SINCE_MS + 16_000);
     assert.equal(health.leaderSinceMs, -1);
   });
 });

@@ -62,10 +62,10 @@ describe("a single Raft node", () => {
       const voter = { nodeId, directoryId: null, endpoints: [] };
       return life.harness.ask(raftNodeRef(), "changeVoters", { kind: "add", voter });
     };
-    const nobody = add(9);
+    const unknownNode = add(9);
     assert.deepEqual(add(2).value, { result: "busy" });
     life.settle(20 * 1000);
-    assert.deepEqual(nobody.value, { result: "notCaughtUp" });
+    assert.deepEqual(unknownNode.value, { result: "notCaughtUp" });
     assert.equal(add(2).answered, false, "another change can start");
   });
 

@@ -100,8 +100,8 @@ describe("task assignment", () => {
     const shared = assignTasks(tasks, [before, member("b")], { standbys: 1, lagMax: 10 });
     assert.deepEqual(activeOf(shared), { a: ["0_0"], b: ["0_1", "0_2", "0_3"] });
     assert.deepEqual(shared.get("a")!.standby, []);
-    const nobody = assignTasks(tasks, [before], { standbys: 1, lagMax: 10 });
-    assert.deepEqual(activeOf(nobody), { a: ["0_0"] });
+    const alone = assignTasks(tasks, [before], { standbys: 1, lagMax: 10 });
+    assert.deepEqual(activeOf(alone), { a: ["0_0"] });
   });
 
   test("prefers the member with the most state, and puts standbys on other members", () => {

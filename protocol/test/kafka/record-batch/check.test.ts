@@ -125,8 +125,11 @@ test("rejects invalid header fields", () => {
     INVALID_RECORD,
     /producer 9 sent the invalid sequence number -1/,
   );
-  const nobody = { producerId: -2, baseSequence: -1 };
-  assert.ok(b.checkProducedBatch(b.buildBatch(three, nobody), rulesOf({})).ok, "as if it were -1");
+  const noProducer = { producerId: -2, baseSequence: -1 };
+  assert.ok(
+    b.checkProducedBatch(b.buildBatch(three, noProducer), rulesOf({})).ok,
+    "as if it were -1",
+  );
   const uneven = bent((bytes) => b.writeInt32(bytes, b.lastOffsetDeltaAt, 7));
   assertRefused(
     uneven,

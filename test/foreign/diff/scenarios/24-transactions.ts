@@ -5,7 +5,7 @@ import type { ApiScenarios, Body, Scenario, Step } from "../scenario.ts";
 import { kept } from "../scenario.ts";
 
 const id = "~t";
-const nobody: Body = { producerId: 1_000_000, producerEpoch: 0 };
+const unknownProducer: Body = { producerId: 1_000_000, producerEpoch: 0 };
 const producer: Body = { producerId: kept("id"), producerEpoch: kept("epoch") };
 const other: Body = { producerId: kept("id", 1), producerEpoch: kept("epoch") };
 const older: Body = { producerId: kept("id"), producerEpoch: kept("epoch", -1) };
@@ -68,9 +68,9 @@ const addPartitions: readonly Scenario[] = [
     name: "wrong producer id or epoch",
     topics,
     steps: [
-      own(adding(nobody)),
+      own(adding(unknownProducer)),
       init,
-      ...[other, older, newer, nobody].map((who) => own(adding(who))),
+      ...[other, older, newer, unknownProducer].map((who) => own(adding(who))),
       own(adding(producer, undefined, { transactionalId: "" })),
       own(adding(producer, undefined, { transactionalId: "~never" })),
       describe,
@@ -93,7 +93,7 @@ const addPartitions: readonly Scenario[] = [
     versions: [4, 5],
     topics,
     steps: [
-      own(adding(nobody, undefined, { verifyOnly: true })),
+      own(adding(unknownProducer, undefined, { verifyOnly: true })),
       init,
       own(adding(producer, undefined, { verifyOnly: true })),
       own(adding(producer)),
@@ -118,7 +118,7 @@ const addOffsetsToTxn: readonly Scenario[] = [
   {
     name: "valid and invalid requests",
     steps: [
-      addOffsets(nobody),
+      addOffsets(unknownProducer),
       init,
       addOffsets(producer),
       addOffsets(producer, { groupId: "" }),
@@ -138,7 +138,7 @@ const first: readonly Scenario[] = [
     versions: [0, 4],
     topics,
     steps: [
-      own(ending(nobody, committed)),
+      own(ending(unknownProducer, committed)),
       init,
       ...both.map((each) => own(ending(producer, each))),
       old(adding(producer, { "~a": [0, 2] })),
@@ -159,7 +159,7 @@ const second: readonly Scenario[] = [
     versions: [5, 5],
     topics,
     steps: [
-      own(ending(nobody, committed)),
+      own(ending(unknownProducer, committed)),
       init,
       own(ending(producer, true)),
       { ...own(ending(producer, false)), keep },
@@ -177,7 +177,7 @@ const second: readonly Scenario[] = [
   })),
   {
     name: "without a transactional id",
-    steps: [own(ending(nobody, true, { transactionalId: "" }))],
+    steps: [own(ending(unknownProducer, true, { transactionalId: "" }))],
   },
 ];
 
@@ -192,7 +192,7 @@ export const transactionalInit: readonly Scenario[] = [
     name: "transactional: with an existing id and epoch",
     versions: [3, 5],
     steps: [
-      again(nobody),
+      again(unknownProducer),
       { body: asking(), keep },
       again(other),
       again(newer),
