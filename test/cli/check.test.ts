@@ -67,7 +67,8 @@ describe("gofka start --check", () => {
 
   it("includes defaults with --check=all", async (t) => {
     const words = ["--check=all", "--port", "0", "--set", "log.retention.hours=1"];
-    const { code, out } = await check(t, words);
+    const cwd = scratchDirectory(t);
+    const { code, out } = await check(t, words, { cwd });
     assert.equal(code, 0, out);
     assert.equal(rowOf(out, "num.io.threads"), "num.io.threads 8 default");
     assert.equal(
@@ -76,7 +77,7 @@ describe("gofka start --check", () => {
     );
     assert.equal(rowOf(out, "listeners"), "listeners PLAINTEXT://127.0.0.1:0 --port");
     assert.equal(rowOf(out, "log.dirs"), "log.dirs ./gofka-data default");
-    assert.ok(!existsSync("gofka-data"));
+    assert.ok(!existsSync(join(cwd, "gofka-data")));
   });
 
   it("reports a busy port or directory without touching it", async (t) => {

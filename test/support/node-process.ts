@@ -21,6 +21,7 @@ export type ProgramOptions = {
   /** Default: the current Node.js executable. */
   readonly command?: string;
   readonly uid?: number;
+  readonly cwd?: string;
   /** Set if the test writes to `child.stdin`. */
   readonly isFed?: boolean;
 };
