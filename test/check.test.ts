@@ -35,6 +35,7 @@ describe("npm test", () => {
   }
 
   it("fails for a path that doesn't exist or has no tests", () => {
+    assert.deepEqual(listed("test/tidy.test.ts").tests, ["test/tidy.test.ts"]);
     assert.deepEqual([listed("nowhere").status, listed("deploy").status], [1, 1]);
     assert.match(listed("nowhere").stderr, /"nowhere" doesn't exist/);
   });

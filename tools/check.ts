@@ -89,8 +89,10 @@ async function check(): Promise<number> {
   const steps = stages.map((stage) =>
     stage.filter((step) => (step.isLong ?? false) === values.long && selection.hasStep(step)),
   );
+  // The house rules are a step, and run as a test only when they're named.
   const tests = files
-    .filter((file) => file.endsWith(".test.ts") && file !== "test/tidy.test.ts")
+    .filter((file) => file.endsWith(".test.ts"))
+    .filter((file) => file !== "test/tidy.test.ts" || positionals.includes(file))
     .filter((file) => file.endsWith(".long.test.ts") === values.long || positionals.includes(file))
     .filter(selection.hasTest);
   const names = [...steps.flat().map(({ name }) => name), ...tests];
