@@ -276,7 +276,18 @@ test("the repository's root has only the expected files and folders", () => {
     [".ci", ".gitignore", ".npmrc", ".oxfmtrc.json", ".oxlintrc.json"].concat(
       ["CHANGELOG.md", "CONTRIBUTING.md", "LICENSE", "README.md"],
       ["package.json", "package-lock.json", "tsconfig.json", "tsconfig.build.json"],
-      ["bench", "clients", "deploy", "docs", "protocol", "simulator", "src", "test", "tools"],
+      [
+        "bench",
+        "clients",
+        "console",
+        "deploy",
+        "docs",
+        "protocol",
+        "simulator",
+        "src",
+        "test",
+        "tools",
+      ],
     ),
   );
   const listed = execFileSync("git", ["ls-tree", "-z", "--name-only", "HEAD"], { cwd: root });

@@ -1,5 +1,5 @@
 // Regenerates the generated sections of docs/, such as the API and layer tables, and the dashboards
-// and alerts in deploy/. test/docs.test.ts fails if they are out of date.
+// and alerts in deploy/, and the console's API types. test/docs.test.ts fails if they are out of date.
 //
 //   node tools/docs.ts
 
@@ -15,12 +15,14 @@ import { mermaid } from "../test/tidy/graph.ts";
 import { layers } from "../test/tidy/layers.ts";
 import { readTree } from "../test/tidy/tree.ts";
 import { needsOf } from "./access-table.ts";
+import { apiTypes } from "./api-types.ts";
 import { commandReference } from "./command-reference.ts";
 import { clientReference } from "./client-reference.ts";
 import { monitoringFiles } from "./monitoring/files.ts";
 import { metricsPage } from "./monitoring/tables.ts";
 
 const root = join(import.meta.dirname, "..");
+const API_TYPES = "console/src/api/operations.ts";
 
 function table(head: readonly string[], rows: readonly (readonly string[])[]): string {
   const line = (cells: readonly string[]): string => `| ${cells.join(" | ")} |`;
@@ -154,7 +156,7 @@ export function renderedPages(): ReadonlyMap<string, { is: string; shouldBe: str
     }
     pages.set(page, { is, shouldBe });
   }
-  for (const [page, shouldBe] of monitoringFiles()) {
+  for (const [page, shouldBe] of [...monitoringFiles(), [API_TYPES, apiTypes()] as const]) {
     const path = join(root, page);
     pages.set(page, { is: existsSync(path) ? readFileSync(path, "utf8") : "", shouldBe });
   }

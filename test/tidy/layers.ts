@@ -23,6 +23,7 @@ const codec = "protocol/src/codec";
 const kafka = "protocol/src/kafka";
 const sasl = "protocol/src/sasl";
 const properties = "protocol/src/properties";
+const publicClient = "clients/node/src/index.ts";
 const base = [sharedBase, "src/base"];
 
 /** Real implementations of the ports: the only code that touches the outside world. */
@@ -32,6 +33,10 @@ const adapters = [
   "src/storage/directory-lock",
   "src/net",
   "src/http",
+  "src/rest",
+  "src/records",
+  "src/reports",
+  "console/src",
   "src/tracing",
   "src/runtime/threads",
   "clients/streams/src/state/disk",
@@ -152,6 +157,20 @@ export const layers: readonly Layer[] = [
     ],
     node("fs", "http", "net", "os", "worker_threads", "zlib"),
   ),
+  // These three are clients of a cluster, and use only what `gofka/client` exports.
+  layer("src/records", [sharedBase, publicClient], node("buffer"), ["avsc", "protobufjs", "re2js"]),
+
+  layer("src/reports", [sharedBase, publicClient, `${kafka}/history-event.ts`]),
+
+  layer(
+    "src/rest",
+    [sharedBase, publicClient, "src/records", "src/reports"],
+    node("http", "stream", "crypto", "events", "net", "tls", "zlib"),
+    ["fastify", "typebox", "openid-client"],
+  ),
+
+  layer("console/src", [], [], ["preact", "@preact/signals", "uplot"]),
+
   layer(
     "src/tracing",
     [...base, "type src/config/monitoring-config.ts", "type src/runtime"],

@@ -1,0 +1,32 @@
+// A Kafka cluster that the API serves. A node supplies one that connects internally, and `gofka
+// console` one for each profile.
+
+import type { KafkaOptions } from "../../clients/node/src/index.ts";
+
+export type Credentials =
+  | { readonly kind: "none" }
+  | { readonly kind: "password"; readonly username: string; readonly password: string }
+  | { readonly kind: "token"; readonly token: string }
+  /** A client certificate in DER form. The HTTPS server has verified it. */
+  | { readonly kind: "certificate"; readonly certificate: Uint8Array };
+
+export type Login = {
+  /** For example `User:ann`. Null if the cluster doesn't reveal it. */
+  readonly principal: string | null;
+  /** Options for clients that act for this caller. */
+  readonly options: KafkaOptions;
+  /** Time in milliseconds since 1970 after which the credentials must be checked again. */
+  readonly expiresMs: number;
+};
+
+export type Cluster = {
+  /** Routes accept this name as well as the cluster id. */
+  readonly name: string;
+  /** The kinds of credentials that `logIn` accepts. */
+  readonly logins: readonly Credentials["kind"][];
+  readonly isReadOnly: boolean;
+  readonly schemaRegistryUrl: string | null;
+  readonly connectUrl: string | null;
+  /** Rejects with an `ApiError` of status 401 if the credentials are wrong. */
+  logIn(credentials: Credentials, address: string): Promise<Login>;
+};

@@ -1,0 +1,91 @@
+// Builds the OpenAPI 3.1 document from the routes' schemas.
+
+import Type from "typebox";
+import type { TProperties } from "typebox";
+import { ErrorBody } from "./errors.ts";
+import type { Route } from "./route.ts";
+import { statusOf } from "./route.ts";
+
+export type Schema = Readonly<Record<string, unknown>>;
+export type Content = Readonly<Record<string, { readonly schema: Schema }>>;
+
+export type Operation = {
+  readonly operationId: string;
+  readonly tags: readonly string[];
+  readonly summary: string;
+  readonly parameters: readonly {
+    readonly name: string;
+    readonly in: "path" | "query";
+    readonly required: boolean;
+    readonly schema: Schema;
+  }[];
+  readonly requestBody?: { readonly required: true; readonly content: Content };
+  readonly responses: Readonly<
+    Record<string, { readonly description: string; readonly content?: Content }>
+  >;
+};
+
+export type OpenApiDocument = {
+  readonly openapi: "3.1.0";
+  readonly info: { readonly title: string; readonly version: string };
+  readonly paths: Readonly<Record<string, Readonly<Record<string, Operation>>>>;
+  readonly components: { readonly schemas: Readonly<Record<string, Schema>> };
+};
+
+const json = ["application/json"];
+
+export function openApiDocument(routes: readonly Route[]): OpenApiDocument {
+  const components = new Components();
+  const paths: Record<string, Record<string, Operation>> = {};
+  for (const route of routes) {
+    (paths[route.path] ??= {})[route.method.toLowerCase()] = operationOf(route, components);
+  }
+  const info = { title: "Gofka REST API", version: "3" };
+  return { openapi: "3.1.0", info, paths, components: { schemas: components.schemas } };
+}
+
+function operationOf(route: Route, components: Components): Operation {
+  const content = (types: readonly string[], schema: object = {}): Content =>
+    Object.fromEntries(types.map((type) => [type, { schema: components.refer(schema) }]));
+  const parameters = (place: "path" | "query", fields: TProperties = {}) =>
+    Object.entries(fields).map(([name, schema]) => ({
+      name,
+      in: place,
+      required: !Type.IsOptional(schema),
+      schema: components.refer(schema),
+    }));
+  const { body, streamedBody = json, response, streamedResponse = json } = route;
+  const status = statusOf(route);
+  return {
+    operationId: route.id,
+    tags: [route.tag],
+    summary: route.summary,
+    parameters: [...parameters("path", route.params), ...parameters("query", route.query)],
+    ...(body && { requestBody: { required: true, content: content(streamedBody, body) } }),
+    responses: {
+      [status]: {
+        description: "Success",
+        ...(status !== 204 && { content: content(streamedResponse, response) }),
+      },
+      default: { description: "Error", content: content(json, ErrorBody) },
+    },
+  };
+}
+
+/** Collects the schemas that have a title. */
+class Components {
+  readonly schemas: Record<string, Schema> = {};
+
+  /** Returns a copy of the schema in which each titled part is a reference. */
+  refer(schema: object): Schema {
+    return JSON.parse(JSON.stringify(schema), (_, value: Schema | null) => {
+      const title = value?.title;
+      if (typeof title !== "string") return value;
+      this.schemas[title] ??= value!;
+      if (JSON.stringify(this.schemas[title]) !== JSON.stringify(value)) {
+        throw new Error(`two different schemas have the title "${title}"`);
+      }
+      return { $ref: `#/components/schemas/${title}` };
+    }) as Schema;
+  }
+}

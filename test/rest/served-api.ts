@@ -1,0 +1,71 @@
+// Serves the REST API for a test, in front of any cluster. Every response is checked against its
+// schema, and a server error fails the test.
+
+import assert from "node:assert/strict";
+import { once } from "node:events";
+import { createServer } from "node:http";
+import type { AddressInfo } from "node:net";
+import { Kafka } from "../../clients/node/src/index.ts";
+import type { GofkaOptions } from "../../src/library/index.ts";
+import { Gofka } from "../../src/library/index.ts";
+import { createApi } from "../../src/rest/app.ts";
+import type { Cluster } from "../../src/rest/cluster.ts";
+
+/** A cluster without logins, named `test`. */
+export function openCluster(brokers: string, overrides: Partial<Cluster> = {}): Cluster {
+  return {
+    name: "test",
+    logins: ["none"],
+    isReadOnly: false,
+    schemaRegistryUrl: null,
+    connectUrl: null,
+    logIn: async () => ({ principal: null, options: { brokers }, expiresMs: Infinity }),
+    ...overrides,
+  };
+}
+
+export async function serveApi(...clusters: readonly Cluster[]) {
+  const failures: unknown[] = [];
+  const onFailure = (error: unknown): void => {
+    console.error(error);
+    failures.push(error);
+  };
+  const api = await createApi({ clusters, onFailure, checksResponses: true });
+  const server = createServer(api.handle).listen(0, "127.0.0.1");
+  await once(server, "listening");
+  const url = `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
+  const clusterUrl = `${url}/v3/clusters/${clusters[0]!.name}`;
+  return {
+    url,
+    clusterUrl,
+    /** Sends a JSON request to a path below the first cluster. */
+    async call(method: string, path: string, body?: unknown, headers: Record<string, string> = {}) {
+      const type = body === undefined ? {} : { "content-type": "application/json" };
+      const response = await fetch(clusterUrl + path, {
+        method,
+        headers: { ...type, ...headers },
+        ...(body !== undefined && { body: JSON.stringify(body) }),
+      });
+      const text = await response.text();
+      return { status: response.status, body: text === "" ? undefined : JSON.parse(text) };
+    },
+    async close() {
+      server.close();
+      server.closeAllConnections();
+      await api.close();
+      assert.deepEqual(failures, []);
+    },
+  };
+}
+
+/** Starts a node in memory, and serves the API for it. */
+export async function serveNode(options: GofkaOptions = {}, overrides: Partial<Cluster> = {}) {
+  const node = await Gofka.start(options);
+  const api = await serveApi(openCluster(node.bootstrapServers, overrides));
+  return {
+    ...api,
+    node,
+    kafka: new Kafka({ brokers: node.bootstrapServers }),
+    close: () => api.close().finally(() => node.stop()),
+  };
+}
