@@ -160,7 +160,16 @@ export const layers: readonly Layer[] = [
   // These three are clients of a cluster, and use only what `gofka/client` exports.
   layer("src/records", [sharedBase, publicClient], node("buffer"), ["avsc", "protobufjs", "re2js"]),
 
-  layer("src/reports", [sharedBase, publicClient, `${kafka}/history-event.ts`]),
+  layer("src/reports", [
+    sharedBase,
+    "src/base",
+    publicClient,
+    `${kafka}/history-event.ts`,
+    `${kafka}/curves.ts`,
+    "src/metadata/features.ts",
+    "src/metadata/replicas.ts",
+    "src/storage/data-directory/disk-reserve.ts",
+  ]),
 
   layer(
     "src/rest",

@@ -92,6 +92,8 @@ export {
 export type { AclEntry, AclFilter } from "./admin/acls.ts";
 export type { KafkaAdmin } from "./admin/kafka-admin.ts";
 export type {
+  DescribedBroker,
+  DescribedCluster,
   DescribedFeature,
   DescribedQuorum,
   FeatureUpdate,
@@ -102,6 +104,13 @@ export type {
 export type { ConfigResource, ConfigResourceType } from "./admin/configs.ts";
 export type { AssignedTopic, DescribedGroup, DescribedMember } from "./admin/describe-groups.ts";
 export type { GroupProgress, PartitionProgress } from "./admin/group-progress.ts";
+export type { CommittedOffset, GroupOffsets } from "./admin/group-offsets.ts";
+export type { ListedGroup, ListedGroups } from "./admin/groups.ts";
+export type { ClusterHistory } from "./admin/history.ts";
+export type { HistoryEvent } from "../../../protocol/src/kafka/history-event.ts";
+export type { HistoryQuery } from "../../../protocol/src/kafka/history-query.ts";
+export type { DescribedPartition, DescribedTopic } from "./admin/topics.ts";
+export type { TopicPartition } from "./group/topic-partition.ts";
 export type { HangingTransaction } from "./admin/hanging-transactions.ts";
 export type { DirectoryFilter, LogDirectory, ReplicaInDirectory } from "./admin/log-dirs.ts";
 export type { FoundOffset, OffsetAt, WantedOffset } from "./admin/offsets.ts";

@@ -4,11 +4,7 @@ export type KafkaCluster = { readonly cluster_id: string };
 export type Error = { readonly error_code: number; readonly message: string };
 
 export type Operations = {
-  getKafkaCluster: {
-    parameters: { readonly cluster_id: string };
-    body: undefined;
-    response: KafkaCluster;
-  };
+  getKafkaCluster: { parameters: { readonly cluster_id: string }; body: undefined; response: KafkaCluster };
 };
 
 export const operations = {

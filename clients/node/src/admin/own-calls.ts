@@ -1,6 +1,7 @@
 // The admin methods that kafkajs doesn't have, plus connection handling and events. Each method
 // validates its arguments and delegates to a function in this folder.
 
+import type { HistoryQuery } from "../../../../protocol/src/kafka/history-query.ts";
 import type { AdminEvents } from "../api/client-events.ts";
 import { adminEvents } from "../api/client-events.ts";
 import type { ClientEvent } from "../api/event-listeners.ts";
@@ -9,6 +10,7 @@ import type { Session } from "../api/session.ts";
 import { acceptAll } from "./answers.ts";
 import { checkArguments } from "./argument-rules.ts";
 import type {
+  DescribedCluster,
   DescribedFeature,
   DescribedQuorum,
   FeatureUpdate,
@@ -20,9 +22,14 @@ import type { ConfigResource, ConfigResourceType } from "./configs.ts";
 import { listConfigResources } from "./configs.ts";
 import type { GroupProgress } from "./group-progress.ts";
 import { describeProgress } from "./group-progress.ts";
-import { deleteGroupOffsets } from "./group-offsets.ts";
+import type { GroupOffsets } from "./group-offsets.ts";
+import { deleteGroupOffsets, fetchGroupOffsets } from "./group-offsets.ts";
+import type { ListedGroups } from "./groups.ts";
+import { listGroups } from "./groups.ts";
 import type { HangingTransaction } from "./hanging-transactions.ts";
 import { findHangingTransactions } from "./hanging-transactions.ts";
+import type { ClusterHistory } from "./history.ts";
+import { findHistory } from "./history.ts";
 import type { DirectoryFilter, LogDirectory } from "./log-dirs.ts";
 import { alterReplicaLogDirs, describeLogDirs } from "./log-dirs.ts";
 import type { FoundOffset, WantedOffset } from "./offsets.ts";
@@ -37,6 +44,8 @@ import type { ShareOffset } from "./share-offsets.ts";
 import { deleteShareOffsets, describeShareOffsets, setShareOffsets } from "./share-offsets.ts";
 import type { DelegationToken, NewToken } from "./tokens.ts";
 import * as tokens from "./tokens.ts";
+import type { DescribedTopic } from "./topics.ts";
+import { describeTopics } from "./topics.ts";
 import type {
   DescribedTransaction,
   ListedTransactions,
@@ -112,6 +121,17 @@ export class OwnAdminCalls {
 
   // ------------------------------------------------------------ cluster
 
+  /** Like `describeCluster`, with each broker's rack and whether it's fenced. */
+  async describeBrokers(): Promise<DescribedCluster> {
+    return await clusterState.describeCluster(await this.requests());
+  }
+
+  /** Returns the merged history of all nodes, or null if the cluster keeps none, as Apache Kafka. */
+  async describeHistory(query: HistoryQuery = {}): Promise<ClusterHistory | null> {
+    checkArguments("describeHistory", query);
+    return await findHistory(await this.requests(), query);
+  }
+
   /** Returns the leader, voters and observers of the controller quorum. */
   async describeQuorum(): Promise<DescribedQuorum> {
     return await clusterState.describeQuorum(await this.requests());
@@ -178,6 +198,25 @@ export class OwnAdminCalls {
   }
 
   // ------------------------------------------------------------ partitions and groups
+
+  /** Returns topics with their ids and partitions. Errors are reported per topic. Default: all. */
+  async describeTopics(
+    topics: readonly string[] | null = null,
+  ): Promise<readonly DescribedTopic[]> {
+    checkArguments("describeTopics", { topics });
+    return await describeTopics(await this.requests(), topics);
+  }
+
+  /** Lists all groups with their type and state. Errors are reported per broker. */
+  async listGroupStates(): Promise<ListedGroups> {
+    return await listGroups(await this.requests());
+  }
+
+  /** Returns the committed offsets of many groups at once. Errors are reported per group. */
+  async fetchGroupOffsets(groupIds: readonly string[]): Promise<readonly GroupOffsets[]> {
+    checkArguments("fetchGroupOffsets", { groupIds });
+    return await fetchGroupOffsets(await this.requests(), groupIds);
+  }
 
   /**
    * Looks up offsets by time or position, in the order requested. With `readCommitted`, `latest` is

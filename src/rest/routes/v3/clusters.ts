@@ -1,7 +1,7 @@
 // Clusters.
 
 import Type from "typebox";
-import { clusterRoute } from "../route.ts";
+import { clusterRoute } from "../../route.ts";
 
 export const clusterRoutes = [
   clusterRoute(

@@ -1,0 +1,5 @@
+// Users, ACLs and quotas.
+
+import type { Route } from "../../route.ts";
+
+export const accessRoutes: readonly Route[] = [];

@@ -1,0 +1,5 @@
+// Groups.
+
+import type { Route } from "../../route.ts";
+
+export const groupRoutes: readonly Route[] = [];

@@ -1,0 +1,5 @@
+// Health, history and live updates.
+
+import type { Route } from "../../route.ts";
+
+export const historyRoutes: readonly Route[] = [];

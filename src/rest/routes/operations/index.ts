@@ -1,0 +1,5 @@
+// Nodes, reassignments, transactions and connectors.
+
+import type { Route } from "../../route.ts";
+
+export const operationRoutes: readonly Route[] = [];

@@ -1,0 +1,5 @@
+// Reading records.
+
+import type { Route } from "../../route.ts";
+
+export const recordRoutes: readonly Route[] = [];

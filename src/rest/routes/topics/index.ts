@@ -1,0 +1,5 @@
+// Topics.
+
+import type { Route } from "../../route.ts";
+
+export const topicRoutes: readonly Route[] = [];
