@@ -97,11 +97,17 @@ export type {
   DescribedFeature,
   DescribedQuorum,
   FeatureUpdate,
+  PingFailure,
   QuorumMember,
   QuorumVoter,
   VoterListener,
 } from "./admin/cluster-state.ts";
-export type { ConfigResource, ConfigResourceType } from "./admin/configs.ts";
+export type {
+  ConfigResource,
+  ConfigResourceType,
+  DescribedConfig,
+  DescribedResource,
+} from "./admin/configs.ts";
 export type { AssignedTopic, DescribedGroup, DescribedMember } from "./admin/describe-groups.ts";
 export type { GroupProgress, PartitionProgress } from "./admin/group-progress.ts";
 export type { CommittedOffset, GroupOffsets } from "./admin/group-offsets.ts";

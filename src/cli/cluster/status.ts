@@ -4,7 +4,8 @@ import { failure, success } from "../../../protocol/src/base/outcome.ts";
 import { AdminRequests } from "../../../clients/node/src/admin/requests.ts";
 import { ClientError } from "../../../clients/node/src/client-error.ts";
 import { GOFKA_VERSION, latestGofkaVersion } from "../../metadata/features.ts";
-import { checkClusterHealth } from "../verbs/cluster/health-checks.ts";
+import { checkClusterHealth } from "../../reports/health.ts";
+import { healthAdmin } from "../verbs/cluster/health-admin.ts";
 import type { QuorumView } from "./cluster-view.ts";
 import {
   askNodes,
@@ -65,9 +66,8 @@ export async function showStatus(
 async function showProblems(running: readonly NodePlan[]): Promise<boolean> {
   const health = await askNodes(running, async (client) => {
     try {
-      return success(
-        await checkClusterHealth(new AdminRequests(client, { timeoutMs: HEALTH_TIMEOUT_MS })),
-      );
+      const requests = new AdminRequests(client, { timeoutMs: HEALTH_TIMEOUT_MS });
+      return success(await checkClusterHealth(healthAdmin(requests)));
     } catch (error) {
       if (!(error instanceof ClientError)) throw error;
       return failure("refused", error.message);

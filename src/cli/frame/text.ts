@@ -1,4 +1,4 @@
-// Helpers for text that people read: escaping, plurals, lists of names and word wrap.
+// Prepares text for a terminal: escaping and word wrap.
 
 /** Control characters and bidirectional overrides. */
 const obeyed = /[\p{Cc}\u200e\u200f\u2028-\u202e\u2066-\u2069]/gu;
@@ -20,17 +20,6 @@ export function visibleLines(text: string): string {
 
 function escaped(letter: string): string {
   return `\\u${letter.charCodeAt(0).toString(16).padStart(4, "0")}`;
-}
-
-/** Returns "1 record" or "2 records". */
-export function counted(count: number, what: string): string {
-  return `${count} ${what}${count === 1 ? "" : "s"}`;
-}
-
-/** Lists the first `max` names and counts the rest. */
-export function namesInLine(names: readonly string[], max = 10): string {
-  const rest = names.length - max;
-  return rest <= 0 ? names.join(", ") : `${names.slice(0, max).join(", ")} and ${rest} more`;
 }
 
 /** Wraps text at spaces. The first line is indented by `first` and the others by `next`. */

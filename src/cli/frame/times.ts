@@ -64,22 +64,6 @@ export function isoTime(timeMs: number | null): string | null {
   return Number.isNaN(time.getTime()) ? String(timeMs) : time.toISOString();
 }
 
-/** Formats a duration in its two largest units. */
-export function spanText(ms: number): string {
-  const units = [
-    [unitsMs.d, "d"],
-    [unitsMs.h, "h"],
-    [unitsMs.m, "m"],
-    [unitsMs.s, "s"],
-  ] as const;
-  const first = units.findIndex(([unitMs]) => ms >= unitMs);
-  if (first < 0) return `${Math.max(0, Math.round(ms))} ms`;
-  const [unitMs, unit] = units[first]!;
-  const smaller = units[first + 1];
-  const rest = smaller === undefined ? 0 : Math.floor((ms % unitMs) / smaller[0]);
-  return `${Math.floor(ms / unitMs)} ${unit}${rest > 0 ? ` ${rest} ${smaller![1]}` : ""}`;
-}
-
 // ---------------------------------------------------------------- local times of day
 
 const TIME_OF_DAY = /^(\d{1,2}):(\d\d)(?::(\d\d))?$/;

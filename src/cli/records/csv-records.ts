@@ -2,7 +2,7 @@
 
 import { CsvReader, separatorIn } from "../../base/csv.ts";
 import { nearestName } from "../../../protocol/src/base/nearest-name.ts";
-import { counted } from "../frame/text.ts";
+import { counted } from "../../reports/text.ts";
 import { usageError } from "../frame/errors.ts";
 import type { Line } from "./lines.ts";
 

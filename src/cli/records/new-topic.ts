@@ -7,7 +7,7 @@ import type { DescribedTopic } from "../../../clients/node/src/admin/topics.ts";
 import { createTopics, describeTopics } from "../../../clients/node/src/admin/topics.ts";
 import type { Call } from "../frame/call.ts";
 import { CommandError, ExitCode } from "../frame/errors.ts";
-import { counted } from "../frame/text.ts";
+import { counted } from "../../reports/text.ts";
 import type { Options } from "../frame/verb.ts";
 import { Interruption } from "../signals.ts";
 import type { RecordToSend } from "./json-record.ts";

@@ -6,7 +6,7 @@ import { alterConfigs, describeConfigs } from "../../../clients/node/src/admin/c
 import type { AdminRequests } from "../../../clients/node/src/admin/requests.ts";
 import { ClientError } from "../../../clients/node/src/client-error.ts";
 import { CommandError, withAdvice } from "../frame/errors.ts";
-import { spanText } from "../frame/times.ts";
+import { spanText } from "../../reports/text.ts";
 
 export const RETENTION_KEY = "retention.ms";
 const keys = [RETENTION_KEY, "cleanup.policy", "message.timestamp.type"];

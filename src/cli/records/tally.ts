@@ -2,7 +2,8 @@
 
 import type { ClientError } from "../../../clients/node/src/client-error.ts";
 import { ErrorCode, errorDescriptions } from "../../../protocol/src/kafka/error-codes.ts";
-import { counted, visible } from "../frame/text.ts";
+import { visible } from "../frame/text.ts";
+import { counted } from "../../reports/text.ts";
 import { ExitCode, explainError, hintFor, messageOf } from "../frame/errors.ts";
 
 /** Lines that failed with the same message. */

@@ -11,10 +11,17 @@ import type { HistoryQuery } from "../../../protocol/src/kafka/history-query.ts"
 import { CommandError, usageError } from "../frame/errors.ts";
 import type { Args } from "../frame/given.ts";
 import { verb } from "../frame/verb.ts";
-import { byCause, reasonOf, sentenceOf, subjectOf, summaryOf } from "../history/events.ts";
-import { momentOf, momentText, periodOf, spanText } from "../frame/times.ts";
-import type { PartitionSnapshot } from "../history/past-state.ts";
-import { partitionsAt } from "../history/past-state.ts";
+import {
+  byCause,
+  reasonOf,
+  sentenceOf,
+  subjectOf,
+  summaryOf,
+} from "../../reports/event-sentences.ts";
+import { momentOf, momentText, periodOf } from "../frame/times.ts";
+import { spanText } from "../../reports/text.ts";
+import type { PartitionSnapshot } from "../../reports/past-state.ts";
+import { partitionsAt } from "../../reports/past-state.ts";
 
 const LIMIT = 100;
 const HOUR_MS = 3_600_000;

@@ -12,7 +12,7 @@ import { encodings, inputOpenerFor, inputFormats } from "../records/record-input
 import { deletionWarning } from "../records/retention.ts";
 import { ensureWritable, RecordSender } from "../records/sender.ts";
 import { Tally } from "../records/tally.ts";
-import { counted } from "../frame/text.ts";
+import { counted } from "../../reports/text.ts";
 
 const acks: Readonly<Record<string, number>> = { all: -1, leader: 1, none: 0 };
 /** Time that records are still retried after Ctrl-C. */

@@ -2,11 +2,12 @@
 
 import assert from "node:assert/strict";
 import { describe, it } from "node:test";
-import { byCause, sentenceOf, summaryOf } from "../../../src/cli/history/events.ts";
-import type { Episode } from "../../../src/cli/history/group-report.ts";
-import { episodesOf, lagSentences, reportText } from "../../../src/cli/history/group-report.ts";
+import { byCause, sentenceOf, summaryOf } from "../../../src/reports/event-sentences.ts";
+import type { Episode } from "../../../src/reports/group-explanation.ts";
+import { reportText } from "../../../src/cli/verbs/groups/explain-text.ts";
+import { episodesOf, lagSentences } from "../../../src/reports/group-explanation.ts";
 import { momentOf, momentText } from "../../../src/cli/frame/times.ts";
-import { partitionsAt } from "../../../src/cli/history/past-state.ts";
+import { partitionsAt } from "../../../src/reports/past-state.ts";
 import type { HistoryEvent, MemberChange } from "../../../protocol/src/kafka/history-event.ts";
 
 const who = (number: number) => ({

@@ -6,7 +6,8 @@ import { csvLines } from "../../../src/cli/verbs/input-file.ts";
 import { offsetsInFile } from "../../../src/cli/verbs/groups/reset-plan.ts";
 import { planIn } from "../../../src/cli/verbs/partitions/reassign.ts";
 import { spread } from "../../../src/cli/verbs/partitions/spread.ts";
-import { durationOf, spanText, timeOf } from "../../../src/cli/frame/times.ts";
+import { durationOf, timeOf } from "../../../src/cli/frame/times.ts";
+import { spanText } from "../../../src/reports/text.ts";
 
 const brokers = (...racks: readonly (string | null)[]) =>
   racks.map((rack, at) => ({ nodeId: at + 1, rack }));

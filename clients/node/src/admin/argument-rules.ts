@@ -20,6 +20,7 @@ import {
 } from "../api/given-options.ts";
 import type { AclFilter } from "./acls.ts";
 import { upgradeTypes } from "./cluster-state.ts";
+import { ConfigResourceType } from "./configs.ts";
 import { specialTimes } from "./offsets.ts";
 
 const aWhole: Rule = { wanted: "a whole number", fits: Number.isInteger };
@@ -130,6 +131,18 @@ const rules = {
   updateFeatures: {
     updates: list({ feature: name, level: whole, type: oneOf(...Object.keys(upgradeTypes)) }),
     ...validating,
+  },
+  withTimeout: {
+    timeoutMs: needed({
+      wanted: "a positive number",
+      fits: (ms) => typeof ms === "number" && ms > 0,
+    }),
+  },
+  pingBroker: { nodeId: whole },
+  describeResourceConfigs: {
+    resources: list({ type: needed(oneOf(...Object.keys(ConfigResourceType))), name, keys: texts }),
+    includeSynonyms: aFlag,
+    includeDocumentation: aFlag,
   },
   unregisterBroker: { nodeId: whole },
   describeLogDirs: { brokers: wholes, topics: texts },

@@ -30,6 +30,7 @@ import {
   RemoveRaftVoterResponse,
 } from "../../../../protocol/src/kafka/messages/81-remove-raft-voter.ts";
 import type { ClientError } from "../client-error.ts";
+import { AclOperationTypes } from "./acls.ts";
 import { accept, errorIn, isNotServed, LACKING } from "./answers.ts";
 import type { AdminRequests } from "./requests.ts";
 
@@ -93,6 +94,48 @@ async function describeByMetadata(requests: AdminRequests): Promise<DescribedClu
       .map(({ nodeId, host, port, rack }) => ({ nodeId, host, port, rack, isFenced: false }))
       .sort((a, b) => a.nodeId - b.nodeId),
   };
+}
+
+/** Returns values of `AclOperationTypes`. */
+export async function describeClusterOperations(requests: AdminRequests): Promise<number[]> {
+  const body = { includeClusterAuthorizedOperations: true };
+  const answer = accept(await requests.any(clusterApi, body, { mayRepeat: true }));
+  const bits = answer.clusterAuthorizedOperations;
+  return Object.values(AclOperationTypes).filter((code) => (bits & (1 << code)) !== 0);
+}
+
+/** The reason why a broker didn't answer a ping. */
+export type PingFailure = {
+  /** True if the broker stayed silent, and false if the connection failed. */
+  readonly isTimeout: boolean;
+  /** A description for people. */
+  readonly detail: string;
+};
+
+const software = { clientSoftwareName: "gofka", clientSoftwareVersion: "0" };
+
+/** Sends one request without retrying. Returns null if the broker responds. */
+export async function pingBroker(
+  { cluster, timeoutMs }: AdminRequests,
+  nodeId: number,
+): Promise<PingFailure | null> {
+  const { clock } = cluster.ports;
+  const { promise, resolve } = Promise.withResolvers<PingFailure | null>();
+  // The timeout of a request doesn't cover the handshake of a new connection.
+  const timer = clock.startTimer(timeoutMs, () =>
+    resolve({ isTimeout: true, detail: `no answer within ${timeoutMs} ms` }),
+  );
+  cluster.callBroker(
+    nodeId,
+    versionsApi,
+    software,
+    (outcome) =>
+      resolve(
+        outcome.ok ? null : { isTimeout: outcome.fault === "timeout", detail: outcome.detail },
+      ),
+    { timeoutMs },
+  );
+  return await promise.finally(() => clock.stopTimer(timer));
 }
 
 /** A voter or observer of the metadata log. */
@@ -171,8 +214,7 @@ export type DescribedFeature = {
 };
 
 export async function describeFeatures(requests: AdminRequests): Promise<DescribedFeature[]> {
-  const body = { clientSoftwareName: "gofka", clientSoftwareVersion: "0" };
-  const answer = accept(await requests.any(versionsApi, body, { mayRepeat: true }));
+  const answer = accept(await requests.any(versionsApi, software, { mayRepeat: true }));
   const levels = new Map(
     answer.finalizedFeatures.map(({ name, maxVersionLevel }) => [name, maxVersionLevel]),
   );

@@ -14,12 +14,13 @@ import type {
   DescribedFeature,
   DescribedQuorum,
   FeatureUpdate,
+  PingFailure,
   QuorumVoter,
   VoterListener,
 } from "./cluster-state.ts";
 import * as clusterState from "./cluster-state.ts";
-import type { ConfigResource, ConfigResourceType } from "./configs.ts";
-import { listConfigResources } from "./configs.ts";
+import type { ConfigResource, ConfigResourceType, DescribedResource } from "./configs.ts";
+import { describeConfigs, listConfigResources } from "./configs.ts";
 import type { GroupProgress } from "./group-progress.ts";
 import { describeProgress } from "./group-progress.ts";
 import type { GroupOffsets } from "./group-offsets.ts";
@@ -72,12 +73,18 @@ export class OwnAdminCalls {
   readonly events = adminEvents;
   readonly #listeners: EventListeners<AdminEvents>;
   readonly #session: Session;
+  readonly #timeoutMs: number;
   #requests: AdminRequests | undefined;
 
   /** @internal */
-  constructor(session: Session) {
+  constructor(
+    session: Session,
+    timeoutMs = session.settings.requestTimeoutMs,
+    listeners = new EventListeners<AdminEvents>(adminEvents, session.settings.logger),
+  ) {
     this.#session = session;
-    this.#listeners = new EventListeners(adminEvents, session.settings.logger);
+    this.#timeoutMs = timeoutMs;
+    this.#listeners = listeners;
     session.reported = (request) => {
       const { REQUEST, REQUEST_TIMEOUT } = adminEvents;
       this.#listeners.emit(request.size > 0 ? REQUEST : REQUEST_TIMEOUT, request);
@@ -109,12 +116,21 @@ export class OwnAdminCalls {
     await this.disconnect();
   }
 
+  /**
+   * Returns an admin client whose calls time out after at most `timeoutMs` milliseconds. It shares
+   * this one's connections and listeners.
+   */
+  withTimeout(timeoutMs: number): this {
+    checkArguments("withTimeout", { timeoutMs });
+    const Admin = this.constructor as typeof OwnAdminCalls;
+    return new Admin(this.#session, Math.min(timeoutMs, this.#timeoutMs), this.#listeners) as this;
+  }
+
   /** @internal */
   async requests(): Promise<AdminRequests> {
     const cluster = await this.#session.open();
     if (this.#requests?.cluster !== cluster) {
-      const timeoutMs = this.#session.settings.requestTimeoutMs;
-      this.#requests = new AdminRequests(cluster, { timeoutMs });
+      this.#requests = new AdminRequests(cluster, { timeoutMs: this.#timeoutMs });
     }
     return this.#requests;
   }
@@ -124,6 +140,17 @@ export class OwnAdminCalls {
   /** Like `describeCluster`, with each broker's rack and whether it's fenced. */
   async describeBrokers(): Promise<DescribedCluster> {
     return await clusterState.describeCluster(await this.requests());
+  }
+
+  /** Returns the operations that you may perform on the cluster, as values of `AclOperationTypes`. */
+  async describeClusterOperations(): Promise<readonly number[]> {
+    return await clusterState.describeClusterOperations(await this.requests());
+  }
+
+  /** Checks that a broker responds, without retrying. Returns null if it does. */
+  async pingBroker(nodeId: number): Promise<PingFailure | null> {
+    checkArguments("pingBroker", { nodeId });
+    return await clusterState.pingBroker(await this.requests(), nodeId);
   }
 
   /** Returns the merged history of all nodes, or null if the cluster keeps none, as Apache Kafka. */
@@ -177,6 +204,18 @@ export class OwnAdminCalls {
     types: readonly ConfigResourceType[] = [],
   ): Promise<readonly ConfigResource[]> {
     return await listConfigResources(await this.requests(), types);
+  }
+
+  /**
+   * Like `describeConfigs`, but errors are reported per resource, and configs can include their
+   * documentation. `keys` selects configs. Default: all.
+   */
+  async describeResourceConfigs(
+    resources: readonly (ConfigResource & { readonly keys?: readonly string[] })[],
+    options: { readonly includeSynonyms?: boolean; readonly includeDocumentation?: boolean } = {},
+  ): Promise<readonly DescribedResource[]> {
+    checkArguments("describeResourceConfigs", { ...options, resources });
+    return await describeConfigs(await this.requests(), resources, options);
   }
 
   /**

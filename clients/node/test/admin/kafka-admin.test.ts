@@ -155,4 +155,60 @@ describe("kafka.admin()", () => {
     assert.deepEqual(leaders, [{ topic: "orders", partition: 0, error: null }]);
     assert.deepEqual(await admin.listPartitionReassignments(), []);
   });
+
+  it("describes and pings brokers, and lists the caller's operations", async () => {
+    const { brokers, controller } = await admin.describeBrokers();
+    const found = brokers.map(({ nodeId, rack, isFenced }) => [nodeId, rack, isFenced]);
+    assert.deepEqual([found, controller], [[[1, null, false]], 1]);
+    assert.equal(await admin.pingBroker(1), null);
+    assert.notEqual(await admin.withTimeout(200).pingBroker(7), null);
+    assert.ok((await admin.describeClusterOperations()).includes(AclOperationTypes.ALTER));
+  });
+
+  it("reports errors per topic and per config resource", async () => {
+    const [orders, missing] = await admin.describeTopics(["orders", "nix"]);
+    assert.deepEqual([orders!.error, orders!.partitions.length], [null, 3]);
+    assert.equal(missing!.error?.code, "UNKNOWN_TOPIC_OR_PARTITION");
+    assert.ok((await admin.describeTopics()).some(({ name }) => name === "orders"));
+    const [known, unknown] = await admin.describeResourceConfigs([
+      { type: "topic", name: "orders", keys: ["cleanup.policy"] },
+      { type: "topic", name: "nix" },
+    ]);
+    assert.deepEqual(
+      known!.configs.map(({ value }) => value),
+      ["delete"],
+    );
+    assert.equal(unknown!.error?.code, "UNKNOWN_TOPIC_OR_PARTITION");
+  });
+
+  it("lists group states, and fetches the offsets of several groups", async () => {
+    await admin.setOffsets({
+      groupId: "many",
+      topic: "orders",
+      partitions: [{ partition: 1, offset: 3 }],
+    });
+    const { groups, errors } = await admin.listGroupStates();
+    const listed = groups.find(({ groupId }) => groupId === "many");
+    assert.deepEqual([listed?.state, listed?.coordinator, errors.size], ["Empty", 1, 0]);
+    const fetched = await admin.fetchGroupOffsets(["many", "unknown"]);
+    assert.deepEqual(
+      fetched.map(({ offsets }) => offsets.map(({ offset }) => offset)),
+      [[3], []],
+    );
+  });
+
+  it("returns a topic's history, and rejects an invalid query", async () => {
+    const { events, silent } = (await admin.describeHistory({ topic: "orders" }))!;
+    assert.deepEqual([events[0]!.because, silent], ["the topic was created", []]);
+    await assert.rejects(admin.describeHistory({ limit: 1.5 }), TypeError);
+  });
+
+  it("shares connections and listeners with a client that has a shorter timeout", async () => {
+    const apis: string[] = [];
+    const remove = admin.on(admin.events.REQUEST, ({ payload }) => apis.push(payload.apiName));
+    await admin.withTimeout(5_000).listTopics();
+    remove();
+    assert.deepEqual(apis, ["Metadata"]);
+    assert.throws(() => admin.withTimeout(0), TypeError);
+  });
 });

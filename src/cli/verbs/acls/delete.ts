@@ -3,7 +3,7 @@
 import { deleteAcls, describeAcls } from "../../../../clients/node/src/admin/acls.ts";
 import { CommandError, usageError } from "../../frame/errors.ts";
 import { verb } from "../../frame/verb.ts";
-import { counted } from "../../frame/text.ts";
+import { counted } from "../../../reports/text.ts";
 import { aclFields, aclRow, filtersOf, resourceOptions, sentenceOf } from "./entries.ts";
 
 const SHOWN = 20;

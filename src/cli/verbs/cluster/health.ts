@@ -2,8 +2,9 @@
 
 import { ExitCode } from "../../frame/errors.ts";
 import { verb } from "../../frame/verb.ts";
-import { counted } from "../../frame/text.ts";
-import { checkClusterHealth } from "./health-checks.ts";
+import { counted } from "../../../reports/text.ts";
+import { checkClusterHealth } from "../../../reports/health.ts";
+import { healthAdmin } from "./health-admin.ts";
 
 export const command = verb({
   description: "check the health of a cluster",
@@ -26,7 +27,7 @@ export const command = verb({
   },
   isOne: true,
   async run({ show, format, terminal, requests }) {
-    const health = await checkClusterHealth(await requests());
+    const health = await checkClusterHealth(healthAdmin(await requests()));
     const { brokers, partitions, offline, lacking, notPreferred, problems, warnings } = health;
     const healthy = problems.length === 0;
     const counts = { offline: offline.length, lacking: lacking.length };

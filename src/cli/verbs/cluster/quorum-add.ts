@@ -11,14 +11,8 @@ import { parseAddress } from "../../../config/quorum.ts";
 import { CommandError, usageError } from "../../frame/errors.ts";
 import type { Args } from "../../frame/given.ts";
 import { verb } from "../../frame/verb.ts";
-import {
-  checkMajorityWithout,
-  isFollowing,
-  nodeIdOf,
-  observerWith,
-  quorumOf,
-  voterWith,
-} from "./voters.ts";
+import { checkMajorityWithout, nodeIdOf, quorumOf, voterWith } from "./voters.ts";
+import { isFollowing, observerWith } from "../../../reports/voters.ts";
 
 export const command = verb({
   description: "add a running controller to the voters of the metadata quorum",

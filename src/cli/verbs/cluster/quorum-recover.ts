@@ -7,7 +7,7 @@ import { bootstrapAddress } from "../../../../protocol/src/base/bootstrap-addres
 import type { Outcome } from "../../../../protocol/src/base/outcome.ts";
 import { probe } from "../../../net/probe.ts";
 import { realClock } from "../../../../protocol/src/adapters/clock.ts";
-import { counted, namesInLine } from "../../frame/text.ts";
+import { counted, namesInLine } from "../../../reports/text.ts";
 import { CommandError, usageError } from "../../frame/errors.ts";
 import { verb } from "../../frame/verb.ts";
 import { brokersOf } from "../choose.ts";

@@ -2,7 +2,8 @@
 
 import { verb } from "../../frame/verb.ts";
 import { isoTime } from "../../frame/times.ts";
-import { quorumOf, voterProblems } from "./voters.ts";
+import { quorumOf } from "./voters.ts";
+import { voterProblems } from "../../../reports/voters.ts";
 
 export const command = verb({
   description: "show the leader of the metadata quorum and each member's lag",

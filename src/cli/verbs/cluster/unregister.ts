@@ -7,7 +7,7 @@ import {
 import { describeTopics } from "../../../../clients/node/src/admin/topics.ts";
 import { CommandError } from "../../frame/errors.ts";
 import { verb } from "../../frame/verb.ts";
-import { namesInLine } from "../../frame/text.ts";
+import { namesInLine } from "../../../reports/text.ts";
 import { nodeIdOf } from "./voters.ts";
 
 export const command = verb({

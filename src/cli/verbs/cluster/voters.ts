@@ -1,4 +1,4 @@
-// Looks up and diagnoses the voters of the metadata quorum.
+// Looks up the voters of the metadata quorum, for the commands that show or change them.
 
 import { isVacant } from "../../../actors/raft-node/core/voters.ts";
 import type {
@@ -7,25 +7,9 @@ import type {
 } from "../../../../clients/node/src/admin/cluster-state.ts";
 import { describeQuorum } from "../../../../clients/node/src/admin/cluster-state.ts";
 import type { AdminRequests } from "../../../../clients/node/src/admin/requests.ts";
-import { ClientError } from "../../../../clients/node/src/client-error.ts";
+import { isFollowing, isLeaderless, NO_LEADER } from "../../../reports/voters.ts";
 import { CommandError } from "../../frame/errors.ts";
 import { integerOf } from "../../frame/given.ts";
-
-/** A voter that hasn't fetched for this long is considered down. */
-const SILENT_MS = 10_000;
-
-export const NO_LEADER =
-  "the metadata quorum has no leader, so nothing can be created or changed; start a " +
-  "majority of the voters, or if their disks are lost, see 'gofka cluster quorum recover " +
-  "--help'";
-
-/**
- * A broker without a controller either reports that or keeps looking until the request times out.
- */
-export function isLeaderless(error: unknown): boolean {
-  if (!(error instanceof ClientError)) return false;
-  return error.code === "NOT_LEADER_OR_FOLLOWER" || error.code === "timeout";
-}
 
 export async function quorumOf(requests: AdminRequests): Promise<DescribedQuorum> {
   try {
@@ -42,35 +26,6 @@ export function nodeIdOf(word: string): number {
 
 export function voterWith({ members }: DescribedQuorum, id: number): QuorumMember | undefined {
   return members.find(({ nodeId, votes }) => votes && nodeId === id);
-}
-
-/** Apache Kafka also lists the node's earlier disks for a while. */
-export function observerWith(quorum: DescribedQuorum, id: number): QuorumMember | undefined {
-  return quorum.members.find(
-    (member) => !member.votes && member.nodeId === id && isFollowing(quorum, member),
-  );
-}
-
-export function isFollowing({ leaderId, members }: DescribedQuorum, member: QuorumMember): boolean {
-  if (member.votes && member.nodeId === leaderId) return true;
-  const isReplaced = members.some(
-    ({ nodeId, lastFetchMs }) =>
-      nodeId === member.nodeId && (lastFetchMs ?? 0) > (member.lastFetchMs ?? 0),
-  );
-  if (isReplaced) return false;
-  const latestMs = Math.max(...members.map(({ lastFetchMs }) => lastFetchMs ?? 0));
-  return latestMs - (member.lastFetchMs ?? 0) <= SILENT_MS;
-}
-
-/** Returns one sentence for each voter that doesn't count toward a majority. */
-export function voterProblems(quorum: DescribedQuorum): readonly string[] {
-  return quorum.members
-    .filter((member) => member.votes && !isFollowing(quorum, member))
-    .map(({ nodeId }) =>
-      observerWith(quorum, nodeId) === undefined
-        ? `controller ${nodeId} is not following the leader; start it, or if it is permanently gone, run 'gofka cluster quorum remove ${nodeId}'`
-        : `controller ${nodeId} has a new disk and no vote yet; if it doesn't get one while all other voters are up, run 'gofka cluster quorum add ${nodeId}'`,
-    );
 }
 
 /** The remaining voters must commit the removal. If too few are running, the quorum would stall. */

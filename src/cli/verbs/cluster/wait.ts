@@ -4,8 +4,9 @@ import { monotonicMs, pause } from "../../../../protocol/src/base/timers.ts";
 import { ClientError } from "../../../../clients/node/src/client-error.ts";
 import { CommandError, ExitCode } from "../../frame/errors.ts";
 import { verb } from "../../frame/verb.ts";
-import type { ClusterHealth } from "./health-checks.ts";
-import { checkClusterHealth } from "./health-checks.ts";
+import type { ClusterHealth } from "../../../reports/health.ts";
+import { checkClusterHealth } from "../../../reports/health.ts";
+import { healthAdmin } from "./health-admin.ts";
 
 const EVERY_MS = 200;
 const BROKERS_MAX = 10_000;
@@ -50,11 +51,11 @@ type WaitConditions = {
 /** Describes the first unmet condition, or returns undefined if all are met. */
 async function unmetCondition(
   { brokers, topics, isHealthy }: WaitConditions,
-  connect: () => Promise<Parameters<typeof checkClusterHealth>[0]>,
+  connect: () => Promise<Parameters<typeof healthAdmin>[0]>,
 ): Promise<string | undefined> {
   let health: ClusterHealth;
   try {
-    health = await checkClusterHealth(await connect());
+    health = await checkClusterHealth(healthAdmin(await connect()));
   } catch (error) {
     const isAway = error instanceof CommandError && error.exitCode === ExitCode.NO_CLUSTER;
     if (isAway || error instanceof ClientError) return error.message;

@@ -8,7 +8,7 @@ import { deleteGroups } from "../../../../clients/node/src/admin/groups.ts";
 import { errorField, showChanges } from "../../frame/call.ts";
 import { CommandError, usageError } from "../../frame/errors.ts";
 import { verb } from "../../frame/verb.ts";
-import { counted, namesInLine } from "../../frame/text.ts";
+import { counted, namesInLine } from "../../../reports/text.ts";
 import { partitionsOf } from "../choose.ts";
 import { chooseGroups } from "./choose-groups.ts";
 

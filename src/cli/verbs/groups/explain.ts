@@ -2,13 +2,12 @@
 
 import { wallMs } from "../../../../protocol/src/base/timers.ts";
 import { describeProgress } from "../../../../clients/node/src/admin/group-progress.ts";
-import type { GroupProgress } from "../../../../clients/node/src/admin/group-progress.ts";
 import { findHistory } from "../../../../clients/node/src/admin/history.ts";
 import { CommandError } from "../../frame/errors.ts";
 import { verb } from "../../frame/verb.ts";
-import { counted } from "../../frame/text.ts";
 import { momentOf, momentText } from "../../frame/times.ts";
-import { episodesOf, lagSentences, reportText } from "../../history/group-report.ts";
+import { episodesOf, lagSentences, presentOf } from "../../../reports/group-explanation.ts";
+import { reportText } from "./explain-text.ts";
 
 const EPISODES = 5;
 const DAY_MS = 86_400_000;
@@ -81,31 +80,3 @@ gofka history --group GROUP. Apache Kafka keeps no history, so only the current 
     else if (episodes?.length === 0) say(`no rebalances since ${timeText(fromMs)}`);
   },
 });
-
-function presentOf({ state, members, partitions, lag }: GroupProgress): string {
-  const idle = members.filter(({ assignment }) => assignment.length === 0);
-  const unread = partitions.filter(({ member }) => member === null);
-  switch (state) {
-    case "Empty":
-      return "It has no members.";
-    case "PreparingRebalance":
-      return (
-        "It is waiting for all members to rejoin. A dead member delays this until its " +
-        "session.timeout.ms expires. A busy member rejoins on its next poll, within " +
-        "max.poll.interval.ms."
-      );
-    case "CompletingRebalance":
-    case "Assigning":
-    case "Reconciling":
-      return "Partitions are being reassigned, and some members haven't revoked theirs yet.";
-    default: {
-      const sentences = [
-        `It has ${counted(members.length, "member")}` +
-          `${lag === null ? "" : ` and is ${counted(lag, "record")} behind`}.`,
-        idle.length === 0 ? "" : `Members without a partition: ${idle.length}.`,
-        unread.length === 0 ? "" : `Unassigned partitions: ${unread.length}.`,
-      ];
-      return sentences.filter((sentence) => sentence !== "").join(" ");
-    }
-  }
-}

@@ -13,7 +13,7 @@ import { CommandError, usageError } from "../../frame/errors.ts";
 import { textOfRows } from "../../frame/output.ts";
 import { verb } from "../../frame/verb.ts";
 import type { ChosenPartitions } from "../choose.ts";
-import { counted } from "../../frame/text.ts";
+import { counted } from "../../../reports/text.ts";
 import { chooseNames, partitionsOf } from "../choose.ts";
 import { readText } from "../input-file.ts";
 import type { PlannedOffset } from "./reset-plan.ts";

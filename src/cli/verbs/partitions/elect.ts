@@ -4,7 +4,7 @@ import { electLeaders } from "../../../../clients/node/src/admin/partitions.ts";
 import { describeTopics } from "../../../../clients/node/src/admin/topics.ts";
 import { errorField, showChanges } from "../../frame/call.ts";
 import { verb } from "../../frame/verb.ts";
-import { counted } from "../../frame/text.ts";
+import { counted } from "../../../reports/text.ts";
 import { choosePartitions } from "../choose.ts";
 
 export const command = verb({

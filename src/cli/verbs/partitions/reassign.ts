@@ -17,7 +17,7 @@ import { textOfRows } from "../../frame/output.ts";
 import type { Fields } from "../../frame/verb.ts";
 import { verb } from "../../frame/verb.ts";
 import { Interruption } from "../../signals.ts";
-import { counted } from "../../frame/text.ts";
+import { counted } from "../../../reports/text.ts";
 import { brokersOf, choosePartitions } from "../choose.ts";
 import { readText } from "../input-file.ts";
 import type { PlacedPartition } from "./spread.ts";

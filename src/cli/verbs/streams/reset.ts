@@ -14,7 +14,7 @@ import {
 import { errorField, showChanges } from "../../frame/call.ts";
 import { CommandError, usageError } from "../../frame/errors.ts";
 import { verb } from "../../frame/verb.ts";
-import { counted } from "../../frame/text.ts";
+import { counted } from "../../../reports/text.ts";
 import { chooseNames } from "../choose.ts";
 import type { PlannedOffset } from "../groups/reset-plan.ts";
 import { planReset, resetTargetOf, resetOptions } from "../groups/reset-plan.ts";

@@ -4,7 +4,7 @@ import { deleteTopics, describeTopics } from "../../../../clients/node/src/admin
 import { errorField, showChanges } from "../../frame/call.ts";
 import { chooseNames, patternOf } from "../choose.ts";
 import { verb } from "../../frame/verb.ts";
-import { counted, namesInLine } from "../../frame/text.ts";
+import { counted, namesInLine } from "../../../reports/text.ts";
 
 export const command = verb({
   description: "delete topics and all their records",

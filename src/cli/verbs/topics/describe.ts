@@ -6,7 +6,7 @@ import type { DescribedTopic } from "../../../../clients/node/src/admin/topics.t
 import { describeTopics } from "../../../../clients/node/src/admin/topics.ts";
 import { ExitCode, explainError } from "../../frame/errors.ts";
 import { verb } from "../../frame/verb.ts";
-import { counted } from "../../frame/text.ts";
+import { counted } from "../../../reports/text.ts";
 import { chooseNames } from "../choose.ts";
 
 export const command = verb({

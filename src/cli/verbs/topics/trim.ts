@@ -6,7 +6,7 @@ import { errorField, showChanges } from "../../frame/call.ts";
 import { CommandError, usageError } from "../../frame/errors.ts";
 import type { Args } from "../../frame/given.ts";
 import { verb } from "../../frame/verb.ts";
-import { counted } from "../../frame/text.ts";
+import { counted } from "../../../reports/text.ts";
 import { choosePartitions } from "../choose.ts";
 import { timeOf } from "../../frame/times.ts";
 

@@ -4,7 +4,7 @@ import { alterScramUsers, describeScramUsers } from "../../../../clients/node/sr
 import { errorField, showChanges } from "../../frame/call.ts";
 import { verb } from "../../frame/verb.ts";
 import { chooseNames } from "../choose.ts";
-import { namesInLine } from "../../frame/text.ts";
+import { namesInLine } from "../../../reports/text.ts";
 
 export const command = verb({
   description: "delete the SCRAM credentials of users",

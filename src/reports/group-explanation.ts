@@ -1,17 +1,17 @@
-// The report of `gofka groups explain`. Rebalances in quick succession, as in a deploy, form one
+// Explains a group's rebalances and lag. Rebalances in quick succession, as in a deploy, form one
 // episode. Each episode says what happened, which member caused delays, and what to do.
 
-import type { Curves } from "../../../protocol/src/kafka/curves.ts";
-import { spans } from "../../../protocol/src/kafka/curves.ts";
+import type { GroupProgress } from "../../clients/node/src/index.ts";
+import type { Curves } from "../../protocol/src/kafka/curves.ts";
+import { spans } from "../../protocol/src/kafka/curves.ts";
 import type {
   HistoryEvent,
   MemberChange,
   RebalanceBegan,
   RebalanceOver,
-} from "../../../protocol/src/kafka/history-event.ts";
-import { counted, namesInLine, visible, wrapped } from "../frame/text.ts";
-import { spanText } from "../frame/times.ts";
-import { causeOf, heldUpBy, clientText } from "./events.ts";
+} from "../../protocol/src/kafka/history-event.ts";
+import { causeOf, heldUpBy, clientText } from "./event-sentences.ts";
+import { counted, namesInLine, spanText } from "./text.ts";
 
 /** Rebalances that are further apart belong to separate episodes. */
 const PAUSE_MS = 3 * 60_000;
@@ -263,37 +263,32 @@ export function lagSentences(curves: Curves | undefined): readonly string[] {
   return [`It is ${counted(last.value, "record")} behind ${way}; ${ago} ago it was ${most.value}.`];
 }
 
-// ---------------------------------------------------------------- text output
+// ---------------------------------------------------------------- the current state
 
-const WIDTH_MAX = 110;
-
-type GroupReport = {
-  readonly group: string;
-  readonly state: string;
-  readonly now: string;
-  readonly slowest: string | null;
-  readonly lately:
-    | readonly {
-        readonly from: string;
-        readonly to: string;
-        readonly rebalances: number;
-        readonly what: readonly string[];
-        readonly advice: readonly string[];
-      }[]
-    | null;
-};
-
-export function reportText(report: GroupReport, columns: number): string {
-  const { group, state, now, slowest, lately } = report;
-  const width = Math.min(columns, WIDTH_MAX);
-  const behind = slowest === null ? "" : ` Lag is highest on ${slowest}.`;
-  const parts = [wrapped(visible(`${group} is ${state}. ${now}${behind}`), "", width)];
-  for (const { from, to, rebalances, what, advice } of lately ?? []) {
-    const time = from === to ? from : `${from} to ${to}`;
-    parts.push(
-      `${time}, ${counted(rebalances, "rebalance")}\n${wrapped(visible(what.join(" ")), "  ", width)}` +
-        advice.map((each) => wrapped(`- ${visible(each)}`, "  ", width, "    ")).join(""),
-    );
+export function presentOf({ state, members, partitions, lag }: GroupProgress): string {
+  const idle = members.filter(({ assignment }) => assignment.length === 0);
+  const unread = partitions.filter(({ member }) => member === null);
+  switch (state) {
+    case "Empty":
+      return "It has no members.";
+    case "PreparingRebalance":
+      return (
+        "It is waiting for all members to rejoin. A dead member delays this until its " +
+        "session.timeout.ms expires. A busy member rejoins on its next poll, within " +
+        "max.poll.interval.ms."
+      );
+    case "CompletingRebalance":
+    case "Assigning":
+    case "Reconciling":
+      return "Partitions are being reassigned, and some members haven't revoked theirs yet.";
+    default: {
+      const sentences = [
+        `It has ${counted(members.length, "member")}` +
+          `${lag === null ? "" : ` and is ${counted(lag, "record")} behind`}.`,
+        idle.length === 0 ? "" : `Members without a partition: ${idle.length}.`,
+        unread.length === 0 ? "" : `Unassigned partitions: ${unread.length}.`,
+      ];
+      return sentences.filter((sentence) => sentence !== "").join(" ");
+    }
   }
-  return parts.join("\n");
 }

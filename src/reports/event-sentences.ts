@@ -6,11 +6,10 @@ import type {
   RebalanceBegan,
   RebalanceOver,
   SettingChanged,
-} from "../../../protocol/src/kafka/history-event.ts";
-import { rangesOf } from "../../../protocol/src/kafka/history-event.ts";
-import { counted, namesInLine } from "../frame/text.ts";
-import { spanText } from "../frame/times.ts";
+} from "../../protocol/src/kafka/history-event.ts";
+import { rangesOf } from "../../protocol/src/kafka/history-event.ts";
 import { numbersIn } from "./past-state.ts";
+import { counted, namesInLine, spanText } from "./text.ts";
 
 /** Returns the partitions, group or node that an event concerns. */
 export function subjectOf(event: HistoryEvent): string {

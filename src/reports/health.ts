@@ -1,28 +1,28 @@
-// The health checks behind `cluster health`, `cluster wait` and `cluster status`.
+// The health checks behind `gofka cluster health` and the console's overview.
 
-import type { DescribedBroker } from "../../../../clients/node/src/admin/cluster-state.ts";
-import {
-  describeCluster,
-  describeFeatures,
-  describeQuorum,
-} from "../../../../clients/node/src/admin/cluster-state.ts";
-import { describeConfigs } from "../../../../clients/node/src/admin/configs.ts";
-import type { LogDirectory } from "../../../../clients/node/src/admin/log-dirs.ts";
-import { describeLogDirs } from "../../../../clients/node/src/admin/log-dirs.ts";
-import { AdminRequests } from "../../../../clients/node/src/admin/requests.ts";
-import type { DescribedTopic } from "../../../../clients/node/src/admin/topics.ts";
-import { describeTopics } from "../../../../clients/node/src/admin/topics.ts";
-import { ClientError } from "../../../../clients/node/src/client-error.ts";
-import { clearTimeout, setTimeout } from "../../../../protocol/src/base/timers.ts";
-import {
-  ApiVersionsRequest,
-  ApiVersionsResponse,
-} from "../../../../protocol/src/kafka/messages/18-api-versions.ts";
-import { GOFKA_VERSION } from "../../../metadata/features.ts";
-import { wantedReplicas } from "../../../metadata/replicas.ts";
-import { reserveBytesOf } from "../../../storage/data-directory/disk-reserve.ts";
-import { counted, namesInLine } from "../../frame/text.ts";
+import type {
+  DescribedPartition,
+  DescribedTopic,
+  KafkaAdmin,
+  LogDirectory,
+} from "../../clients/node/src/index.ts";
+import { ClientError } from "../../clients/node/src/index.ts";
+import { GOFKA_VERSION } from "../metadata/features.ts";
+import { wantedReplicas } from "../metadata/replicas.ts";
+import { reserveBytesOf } from "../storage/data-directory/disk-reserve.ts";
+import { counted, namesInLine } from "./text.ts";
 import { isLeaderless, NO_LEADER, voterProblems } from "./voters.ts";
+
+export type HealthAdmin = Pick<
+  KafkaAdmin,
+  | "describeBrokers"
+  | "describeTopics"
+  | "describeQuorum"
+  | "describeLogDirs"
+  | "describeFeatures"
+  | "describeResourceConfigs"
+  | "pingBroker"
+> & { withTimeout(timeoutMs: number): HealthAdmin };
 
 export type ClusterHealth = {
   readonly brokers: number;
@@ -38,44 +38,45 @@ export type ClusterHealth = {
   readonly warnings: readonly string[];
 };
 
-type Partition = DescribedTopic["partitions"][number] & { readonly name: string };
+/** The two lookups whose cost grows with the number of topics. A caller that polls caches them. */
+export type TopicLookups = {
+  readonly topics: () => Promise<readonly DescribedTopic[]>;
+  readonly shortTopics: typeof shortTopics;
+};
+
+type Partition = DescribedPartition & { readonly name: string };
 
 const RESPONSE_TIMEOUT_MS = 5_000;
 
-export async function checkClusterHealth(requests: AdminRequests): Promise<ClusterHealth> {
-  const timeoutMs = Math.min(requests.timeoutMs, RESPONSE_TIMEOUT_MS);
-  const brief = new AdminRequests(requests.cluster, { timeoutMs });
+export async function checkClusterHealth(
+  admin: HealthAdmin,
+  lookups: TopicLookups = { topics: () => admin.describeTopics(), shortTopics },
+): Promise<ClusterHealth> {
+  const brief = admin.withTimeout(RESPONSE_TIMEOUT_MS);
   const [{ brokers }, topics, quorum] = await Promise.all([
-    describeCluster(requests),
-    describeTopics(requests, null),
+    admin.describeBrokers(),
+    lookups.topics(),
     quorumProblems(brief),
   ]);
-  const partitions = topics.flatMap(({ name, partitions: some }) =>
-    some.map((each) => ({ ...each, name: `${name}-${each.partition}` })),
-  );
   const fenced = brokers.filter(({ isFenced }) => isFenced);
-  const unfenced = brokers.filter(({ isFenced }) => !isFenced);
-  const silent = await silentBrokers(requests, unfenced);
-  const serving = unfenced
-    .map(({ nodeId }) => nodeId)
-    .filter((id) => !silent.some(({ nodeId }) => nodeId === id));
+  const unfenced = brokers.filter(({ isFenced }) => !isFenced).map(({ nodeId }) => nodeId);
+  const silent = await silentBrokers(brief, unfenced);
+  const serving = unfenced.filter((id) => !silent.some(({ nodeId }) => nodeId === id));
   const [disks, short] = await Promise.all([
     diskProblems(brief, serving).catch(unanswered("disks")),
-    shortTopics(brief, topics, serving[0]).then(
+    lookups.shortTopics(brief, topics, serving[0]).then(
       (found) => aboutShortTopics(found, brokers.length),
       (error: unknown) => ({ problems: unanswered("settings")(error), warnings: [] }),
     ),
   ]);
-  const known = new Set(brokers.map(({ nodeId }) => nodeId));
-  const gone = new Set(
-    partitions.flatMap(({ replicas }) => replicas).filter((nodeId) => !known.has(nodeId)),
-  );
-  const { problems: ofPartitions, ...names } = aboutPartitions(partitions, serving);
+  const { hosts, suspects, ...counts } = survey(topics);
+  const gone = [...hosts].filter((id) => !brokers.some(({ nodeId }) => nodeId === id));
+  const { problems: ofPartitions, ...names } = aboutPartitions(suspects, serving);
   const problems = [
     ...quorum,
     ...silent.map(({ nodeId, why }) => `broker ${nodeId} is not responding: ${why}`),
     ...fenced.map(({ nodeId }) => `broker ${nodeId} is fenced: it is down, or not ready yet`),
-    ...[...gone]
+    ...gone
       .sort((a, b) => a - b)
       .map((nodeId) => `broker ${nodeId} is down but still has replicas`),
     ...disks,
@@ -86,10 +87,30 @@ export async function checkClusterHealth(requests: AdminRequests): Promise<Clust
     brokers: serving.length,
     fenced: fenced.length,
     topics: topics.map(({ name }) => name),
-    partitions: partitions.length,
-    ...{ ...names, problems, warnings: short.warnings },
-    notPreferred: partitions.filter(({ leader, replicas }) => leader !== replicas[0]).length,
+    ...{ ...counts, ...names, problems, warnings: short.warnings },
   };
+}
+
+/** Counts the partitions, and collects the brokers that host them and those that may have a problem. */
+function survey(topics: readonly DescribedTopic[]) {
+  const found = {
+    partitions: 0,
+    notPreferred: 0,
+    hosts: new Set<number>(),
+    suspects: [] as Partition[],
+  };
+  for (const { name, partitions } of topics) {
+    found.partitions += partitions.length;
+    for (const each of partitions) {
+      const { leader, replicas, isr, offlineReplicas } = each;
+      for (const nodeId of replicas) found.hosts.add(nodeId);
+      if (leader !== replicas[0]) found.notPreferred += 1;
+      if (leader < 0 || isr.length < replicas.length || offlineReplicas.length > 0) {
+        found.suspects.push({ ...each, name: `${name}-${each.partition}` });
+      }
+    }
+  }
+  return found;
 }
 
 /**
@@ -127,9 +148,9 @@ function aboutPartitions(partitions: readonly Partition[], serving: readonly num
   return { offline: [...leaderless, ...unreadable], lacking, problems };
 }
 
-async function quorumProblems(requests: AdminRequests): Promise<readonly string[]> {
+async function quorumProblems(admin: HealthAdmin): Promise<readonly string[]> {
   try {
-    const quorum = await describeQuorum(requests);
+    const quorum = await admin.describeQuorum();
     return quorum.leaderId < 0 ? [NO_LEADER] : voterProblems(quorum);
   } catch (error) {
     if (isLeaderless(error)) return [NO_LEADER];
@@ -154,36 +175,15 @@ const unanswered =
 //
 // Brokers are probed directly: the cluster is slow to notice, and never does without a controller.
 
-const versionsApi = { request: ApiVersionsRequest, response: ApiVersionsResponse };
-const body = { clientSoftwareName: "gofka", clientSoftwareVersion: "0" };
 const STUCK = "it is paused, unreachable, or stuck on a disk";
 
-type SilentBroker = { readonly nodeId: number; readonly why: string };
-
-export async function silentBrokers(
-  { cluster, timeoutMs }: AdminRequests,
-  brokers: readonly DescribedBroker[],
-): Promise<readonly SilentBroker[]> {
-  const options = { timeoutMs: Math.min(timeoutMs, RESPONSE_TIMEOUT_MS) };
-  const asked = brokers.map(async ({ nodeId }) => {
-    return await new Promise<SilentBroker | null>((resolve) => {
-      // The timeout of a request doesn't cover the handshake of a new connection.
-      const timer = setTimeout(() => finish(STUCK), options.timeoutMs);
-      const finish = (why: string | null): void => {
-        clearTimeout(timer);
-        resolve(why === null ? null : { nodeId, why });
-      };
-      cluster.callBroker(
-        nodeId,
-        versionsApi,
-        body,
-        (outcome) =>
-          finish(outcome.ok ? null : outcome.fault === "timeout" ? STUCK : outcome.detail),
-        options,
-      );
-    });
-  });
-  return (await Promise.all(asked)).filter((each) => each !== null);
+async function silentBrokers(admin: HealthAdmin, nodeIds: readonly number[]) {
+  const failures = await Promise.all(nodeIds.map((nodeId) => admin.pingBroker(nodeId)));
+  return failures.flatMap((failure, at) =>
+    failure === null
+      ? []
+      : { nodeId: nodeIds[at]!, why: failure.isTimeout ? STUCK : failure.detail },
+  );
 }
 
 // ---------------------------------------------------------------- disks
@@ -191,15 +191,15 @@ export async function silentBrokers(
 /** Default maximum size of a batch. */
 const BATCH_BYTES = 1024 * 1024;
 
-export async function diskProblems(
-  requests: AdminRequests,
+async function diskProblems(
+  admin: HealthAdmin,
   brokers: readonly number[],
 ): Promise<readonly string[]> {
-  const directories = await describeLogDirs(requests, { brokers, topics: [] });
+  const directories = await admin.describeLogDirs({ brokers, topics: [] });
   // Gofka cordons a blocked directory automatically. In Apache Kafka, cordoning is deliberate.
   const isGofka =
     directories.some(({ isCordoned }) => isCordoned) &&
-    (await describeFeatures(requests)).some(({ feature }) => feature === GOFKA_VERSION);
+    (await admin.describeFeatures()).some(({ feature }) => feature === GOFKA_VERSION);
   return directories.flatMap((directory) => problemOf(directory, isGofka) ?? []);
 }
 
@@ -222,7 +222,7 @@ function problemOf(directory: LogDirectory, isGofka: boolean): string | undefine
 
 // ---------------------------------------------------------------- topics with too few replicas
 
-type ShortTopic = {
+export type ShortTopic = {
   readonly name: string;
   readonly has: number;
   readonly wanted: number;
@@ -235,13 +235,13 @@ type ShortTopic = {
  * for. Unreadable settings default to 1. Internal topics are skipped: they have their own settings.
  */
 export async function shortTopics(
-  requests: AdminRequests,
+  admin: HealthAdmin,
   all: readonly DescribedTopic[],
   brokerId: number | undefined,
 ): Promise<readonly ShortTopic[]> {
   const topics = all.filter(({ isInternal }) => !isInternal);
   if (topics.length === 0 || brokerId === undefined) return [];
-  const described = await describeConfigs(requests, [
+  const described = await admin.describeResourceConfigs([
     { type: "broker", name: String(brokerId), keys: ["default.replication.factor"] },
     ...topics.map(({ name }) => ({ type: "topic", name, keys: ["min.insync.replicas"] }) as const),
   ]);

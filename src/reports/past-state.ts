@@ -1,7 +1,7 @@
 // Reconstructs the state of partitions at a past time from the changes before and after it.
 
-import type { HistoryEvent, PartitionsChanged } from "../../../protocol/src/kafka/history-event.ts";
-import { isInRanges } from "../../../protocol/src/kafka/history-event.ts";
+import type { HistoryEvent, PartitionsChanged } from "../../protocol/src/kafka/history-event.ts";
+import { isInRanges } from "../../protocol/src/kafka/history-event.ts";
 
 export type PartitionSnapshot = {
   readonly partition: number;
