@@ -13,6 +13,7 @@ import { accept, errorIn } from "./answers.ts";
 import type { ChangedPartition } from "./partitions.ts";
 import { byTopic } from "./parts.ts";
 import type { AdminRequests, TopicPartition } from "./requests.ts";
+import { describeTopics } from "./topics.ts";
 
 const describeApi = { request: DescribeLogDirsRequest, response: DescribeLogDirsResponse };
 const alterApi = { request: AlterReplicaLogDirsRequest, response: AlterReplicaLogDirsResponse };
@@ -50,9 +51,8 @@ export async function describeLogDirs(
   requests: AdminRequests,
   { brokers = null, topics = null }: DirectoryFilter = {},
 ): Promise<LogDirectory[]> {
-  // The request can only select partitions by number, so fetch all of them and filter here.
   const wanted = topics === null ? undefined : new Set(topics);
-  const body = { topics: topics?.length === 0 ? [] : null };
+  const body = { topics: wanted === undefined ? null : await selectionOf(requests, [...wanted]) };
   const ask = async (nodeId: number) =>
     accept(await requests.broker(nodeId, describeApi, body, { mayRepeat: true }));
   const answers = await requests.everyBroker(async (nodeId) =>
@@ -63,6 +63,19 @@ export async function describeLogDirs(
     if (answer instanceof ClientError) return [{ ...silent, nodeId, error: answer }];
     return answer.results.map((result) => directoryOf(nodeId, result, wanted));
   });
+}
+
+/**
+ * The request selects partitions by number. Returns null, which selects all, if a topic can't be
+ * described: the caller may still be allowed to see its replicas.
+ */
+async function selectionOf(requests: AdminRequests, names: readonly string[]) {
+  const topics = await describeTopics(requests, names);
+  if (topics.some(({ error }) => error?.code === "TOPIC_AUTHORIZATION_FAILED")) return null;
+  return topics.map(({ name: topic, partitions }) => ({
+    topic,
+    partitions: partitions.map(({ partition }) => partition),
+  }));
 }
 
 /** Filter for `describeLogDirs`. */

@@ -51,8 +51,8 @@ const MANY_KEYS_FROM = 4;
 
 /** Describes how to split a request across the brokers responsible for its items. */
 export type Spread<I, A> = {
-  /** Maps each item to its broker, or to -1 if it has none. */
-  readonly find: (items: readonly I[]) => Promise<ReadonlyMap<I, number>>;
+  /** Maps each item to its broker, to -1 if it has none, or to the reason why it's rejected. */
+  readonly find: (items: readonly I[]) => Promise<ReadonlyMap<I, ResultOrError<number>>>;
   /** Returns the results in the order of the items. */
   readonly ask: (nodeId: number, items: readonly I[]) => Promise<readonly A[]>;
   readonly codeOf: (answer: A) => number;
@@ -63,8 +63,8 @@ export type Spread<I, A> = {
 export class AdminRequests {
   readonly cluster: Cluster;
   readonly timeoutMs: number;
-  /** Topic metadata from the most recent responses. */
-  private readonly topics = new Map<string, Metadata["topics"][number]>();
+  /** Leaders by topic and partition number, from the most recent responses. */
+  private readonly leaders = new Map<string, readonly number[]>();
 
   constructor(cluster: Cluster, { timeoutMs = TIMEOUT_MS }: RequestOptions = {}) {
     this.cluster = cluster;
@@ -127,8 +127,11 @@ export class AdminRequests {
     for (const { nodeId, host, port } of metadata.brokers) {
       this.cluster.introduce(nodeId, { host, port });
     }
-    for (const topic of metadata.topics) {
-      if (topic.name !== null) this.topics.set(topic.name, topic);
+    if (names === null) this.leaders.clear();
+    for (const { name, partitions } of metadata.topics) {
+      const leaders = partitions.map(() => -1);
+      for (const { partitionIndex, leaderId } of partitions) leaders[partitionIndex] = leaderId;
+      if (name !== null) this.leaders.set(name, leaders);
     }
     return metadata;
   }
@@ -152,20 +155,14 @@ export class AdminRequests {
   ): Promise<ResultOrError<A>[]> {
     let isFirst = true;
     const find = async (wanted: readonly I[]): Promise<Map<I, number>> => {
-      const names = new Set(wanted.map(({ topic }) => topic));
-      if (!isFirst || [...names].some((name) => !this.topics.has(name))) {
-        await this.metadata([...names]);
+      if (!isFirst || wanted.some(({ topic }) => !this.leaders.has(topic))) {
+        await this.metadata([...new Set(wanted.map(({ topic }) => topic))]);
       }
       isFirst = false;
-      const leaders = new Map(
-        [...names].map((name) => {
-          const partitions = this.topics.get(name)?.partitions ?? [];
-          return [name, new Map(partitions.map((each) => [each.partitionIndex, each.leaderId]))];
-        }),
-      );
-      return new Map(
-        wanted.map((item) => [item, leaders.get(item.topic)?.get(item.partition) ?? -1]),
-      );
+      const found = new Map<I, number>();
+      for (const item of wanted)
+        found.set(item, this.leaders.get(item.topic)?.[item.partition] ?? -1);
+      return found;
     };
     return await this.spread(items, { find, ask, codeOf });
   }
@@ -182,10 +179,11 @@ export class AdminRequests {
     return await this.spread(keys, { find, ask, codeOf, triesMax: Infinity });
   }
 
+  /** Throws if every key is rejected. */
   private async findCoordinators(
     keys: readonly string[],
     type: KeyType,
-  ): Promise<Map<string, number>> {
+  ): Promise<Map<string, ResultOrError<number>>> {
     let takesMany = true;
     const body = (some: readonly string[]) => (version: number) => {
       takesMany = version >= MANY_KEYS_FROM;
@@ -193,14 +191,15 @@ export class AdminRequests {
         ? { keyType: type, coordinatorKeys: some }
         : { keyType: type, key: some[0] ?? "" };
     };
-    const found = new Map<string, number>();
+    const found = new Map<string, ResultOrError<number>>();
     let rest = keys;
     while (rest.length > 0) {
       const answer = await this.any(findApi, body(rest), { mayRepeat: true });
       const coordinators = takesMany ? answer.coordinators : [{ ...answer, key: rest[0]! }];
       for (const { key, errorCode, errorMessage, nodeId, host, port } of coordinators) {
         if (errorCode !== ErrorCode.NONE && !isPassing(errorCode)) {
-          throw errorOf(errorCode, errorMessage ?? key);
+          found.set(key, errorOf(errorCode, errorMessage ?? key));
+          continue;
         }
         if (nodeId >= 0) this.cluster.introduce(nodeId, { host, port });
         found.set(key, errorCode === ErrorCode.NONE ? nodeId : -1);
@@ -208,6 +207,8 @@ export class AdminRequests {
       rest = rest.slice(coordinators.length);
       if (coordinators.length === 0) break;
     }
+    const errors = [...found.values()].filter((each) => each instanceof ClientError);
+    if (errors.length > 0 && errors.length === found.size) throw errors[0]!;
     return found;
   }
 
@@ -231,6 +232,10 @@ export class AdminRequests {
     for (let tries = 1; rest.length > 0; tries++) {
       const byNode = new Map<number, I[]>();
       for (const [item, nodeId] of await find(rest)) {
+        if (nodeId instanceof ClientError) {
+          answers.set(item, nodeId);
+          continue;
+        }
         const there = byNode.get(nodeId);
         if (there === undefined) byNode.set(nodeId, [item]);
         else there.push(item);

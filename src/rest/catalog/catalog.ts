@@ -1,0 +1,150 @@
+// A caller's cached facts about all topics and groups: `caller.state(Catalog)`. Lists read them, so
+// no list asks the cluster once per row. A route about one topic or group asks the cluster itself.
+
+import type { DescribedTopic, KafkaAdmin, ListedGroup } from "../../../clients/node/src/index.ts";
+import { ClientError } from "../../../clients/node/src/index.ts";
+import { monotonicMs } from "../../../protocol/src/base/timers.ts";
+import type { Loaded, Source } from "./facts.ts";
+import { Facts } from "./facts.ts";
+import type { GroupLag } from "./group-facts.ts";
+import { loadGroups, loadLags } from "./group-facts.ts";
+import type { TopicOffsets, TopicSizes } from "./topic-facts.ts";
+import { loadOffsets, loadSizes, loadTopics } from "./topic-facts.ts";
+
+/** Weight of one request of a long load. Other requests wait for at most one such slice. */
+const SLICE_WEIGHT = 1_000;
+/** A group costs about as much as this many partitions. */
+const GROUP_WEIGHT = 5;
+/** Weight of all catalogs on this thread. A unit takes about 100 bytes. */
+const THREAD_WEIGHT_MAX = 1_500_000;
+const REACHABLE_FOR_MS = 1_000;
+
+/** The catalogs on this thread, least recently used first. */
+const catalogs = new Set<Catalog>();
+
+export class Catalog {
+  readonly topics: Facts<DescribedTopic>;
+  readonly offsets: Facts<TopicOffsets>;
+  readonly sizes: Facts<TopicSizes>;
+  readonly groups: Facts<ListedGroup>;
+  readonly lags: Facts<GroupLag>;
+  readonly #admin: KafkaAdmin;
+  #reachable = { checkedMs: -Infinity, check: Promise.resolve<unknown>(null) };
+  #isClosed = false;
+
+  /** The rests keep the reloads of a large cluster near 1% of a core; see bench/console.ts. */
+  constructor({ admin }: { readonly admin: KafkaAdmin }) {
+    this.#admin = admin;
+    const partitionsOf = ({ partitions }: DescribedTopic): number => partitions.length;
+    this.topics = this.#facts({
+      load: (names) => loadTopics(admin, names),
+      weightOf: partitionsOf,
+      restMs: 1,
+    });
+    this.offsets = this.#facts({
+      ...this.#inSlices(this.topics, partitionsOf, loadOffsets),
+      weightOf: ({ ends }) => ends.length,
+      restMs: 4,
+    });
+    this.sizes = this.#facts({
+      ...this.#inSlices(this.topics, partitionsOf, loadSizes),
+      weightOf: ({ partitionBytes }) => partitionBytes.length,
+      restMs: 4,
+    });
+    this.groups = this.#facts({
+      load: (ids) => loadGroups(admin, ids),
+      weightOf: () => 1,
+      restMs: 2,
+    });
+    this.lags = this.#facts({
+      ...this.#inSlices(this.groups, () => 2 * GROUP_WEIGHT, loadLags),
+      weightOf: ({ partitions }) => GROUP_WEIGHT + partitions,
+      restMs: 2,
+    });
+  }
+
+  /** Call this after creating, deleting, growing, trimming or moving a topic. */
+  topicChanged(name: string): void {
+    for (const facts of [this.topics, this.offsets, this.sizes]) facts.changed(name);
+  }
+
+  /** Call this after deleting a group or changing its offsets. */
+  groupChanged(id: string): void {
+    for (const facts of [this.groups, this.lags]) facts.changed(id);
+  }
+
+  close(): void {
+    this.#isClosed = true;
+    catalogs.delete(this);
+  }
+
+  get #kinds() {
+    return [this.topics, this.offsets, this.sizes, this.groups, this.lags];
+  }
+
+  #facts<Value>(source: Omit<Source<Value>, "checkReachable">): Facts<Value> {
+    return new Facts({
+      ...source,
+      checkReachable: () => this.#checkReachable(),
+      load: async (keys) => {
+        this.#use();
+        return await source.load(keys);
+      },
+    });
+  }
+
+  /** Returns a source that loads a value for each value of `base`. */
+  #inSlices<Base, Value>(
+    base: Facts<Base>,
+    weightOf: (each: Base) => number,
+    loadSlice: (admin: KafkaAdmin, slice: readonly Base[]) => Promise<Loaded<Value>>,
+  ): Pick<Source<Value>, "base" | "load"> {
+    const load = async (keys: readonly string[] | null): Promise<Loaded<Value>> => {
+      const { values: bases } = await base.all();
+      const wanted = keys?.flatMap((key) => bases.get(key) ?? []) ?? [...bases.values()];
+      const values = new Map<string, Value>();
+      let error: ClientError | null = null;
+      for (const slice of slicesOf(wanted, weightOf)) {
+        this.#use();
+        const loaded = await loadSlice(this.#admin, slice);
+        for (const [key, value] of loaded.values) values.set(key, value);
+        error ??= loaded.error;
+      }
+      return { values, error };
+    };
+    return { base, load };
+  }
+
+  async #checkReachable(): Promise<void> {
+    this.#use();
+    if (monotonicMs() - this.#reachable.checkedMs > REACHABLE_FOR_MS) {
+      this.#reachable = { checkedMs: monotonicMs(), check: this.#admin.describeCluster() };
+    }
+    await this.#reachable.check;
+  }
+
+  /** Precedes each request. Empties the least recently used catalogs if memory is short. */
+  #use(): void {
+    // A request would make the client connect again.
+    if (this.#isClosed) throw new ClientError("refused", "stopped", "the session has ended");
+    catalogs.delete(this);
+    catalogs.add(this);
+    let weight = 0;
+    for (const catalog of [...catalogs].reverse()) {
+      for (const facts of catalog.#kinds) weight += facts.weight;
+      if (weight <= THREAD_WEIGHT_MAX || catalog === this) continue;
+      for (const facts of catalog.#kinds) facts.clear();
+      catalogs.delete(catalog);
+    }
+  }
+}
+
+function* slicesOf<T>(items: readonly T[], weightOf: (item: T) => number): Generator<T[]> {
+  let [start, weight] = [0, 0];
+  for (const [at, item] of items.entries()) {
+    weight += weightOf(item);
+    if (weight < SLICE_WEIGHT && at < items.length - 1) continue;
+    yield items.slice(start, at + 1);
+    [start, weight] = [at + 1, 0];
+  }
+}
