@@ -1,23 +1,38 @@
-// The REST API as a request listener. The node's HTTP thread and `gofka console` own the servers.
+// The REST API as a request listener. The node's HTTP thread and `gofka console` own the servers,
+// and check the `Host` header.
 
 import type { IncomingMessage, ServerResponse } from "node:http";
-import { Readable } from "node:stream";
 import type { FastifyInstance, FastifyReply, FastifyRequest } from "fastify";
 import Fastify from "fastify";
 import type { Cluster } from "./cluster.ts";
 import { ApiError, apiErrorOf } from "./errors.ts";
+import type { Limits } from "./limits.ts";
+import { defaultLimits } from "./limits.ts";
 import { Callers } from "./login/callers.ts";
+import { challengeFor } from "./login/credentials.ts";
+import { serveSignInLinks } from "./login/sign-in-links.ts";
 import type { Route } from "./route.ts";
-import { statusOf, StreamedResponse } from "./route.ts";
 import { routes } from "./routes/index.ts";
-import { parameterParser, validate } from "./validation.ts";
+import type { ConsoleFiles } from "./serving/console-files.ts";
+import { serveConsole } from "./serving/console-files.ts";
+import { checkSameOrigin } from "./serving/origin.ts";
+import { RouteRunner } from "./serving/route-runner.ts";
+import { closeOnStall } from "./serving/stalls.ts";
 
 export type ApiOptions = {
   readonly clusters: readonly Cluster[];
   /** Called for each error that is a bug in the server. */
   readonly onFailure: (error: unknown) => void;
+  /** Called on the first request for the console. Default: no console. */
+  readonly consoleFiles?: ConsoleFiles;
+  /** Path under which a proxy serves the API, such as `/kafka`. The proxy may strip it. */
+  readonly basePath?: string;
   /** Validates responses against their schemas. For tests. */
   readonly checksResponses?: boolean;
+  /** For tests. */
+  readonly limits?: Partial<Limits>;
+  /** Replaces the API's routes. For tests. */
+  readonly routes?: readonly Route[];
 };
 
 export type Api = {
@@ -25,84 +40,82 @@ export type Api = {
   close(): Promise<void>;
 };
 
-const BODY_BYTES_MAX = 4 * 1024 * 1024;
+/** Stop browsers from caching, running, framing or embedding responses. A route can override them. */
+const securityHeaders = new Map([
+  ["cache-control", "no-store"],
+  ["content-security-policy", "default-src 'none'; frame-ancestors 'none'"],
+  ["cross-origin-resource-policy", "same-origin"],
+  ["referrer-policy", "same-origin"],
+  ["x-content-type-options", "nosniff"],
+  ["x-frame-options", "DENY"],
+]);
 
 export async function createApi(options: ApiOptions): Promise<Api> {
-  const callers = new Callers(options.clusters);
-  const sendError = (error: unknown, _: FastifyRequest, reply: FastifyReply): void => {
+  const { clusters, consoleFiles, basePath = "", checksResponses = false } = options;
+  const limits = { ...defaultLimits, ...options.limits };
+  const callers = new Callers(clusters, limits, basePath);
+  const explain = (error: unknown): ApiError => {
     const known = apiErrorOf(error);
     if (known === undefined) options.onFailure(error);
-    const { status, body } = known ?? new ApiError(500, "internal error; see the server's log");
-    void reply.status(status).type("application/json").send(body);
+    return known ?? new ApiError(500, "internal error; see the server's log");
   };
+  const app = createRouter((error, { raw }, reply) => {
+    const { status, body } = explain(error);
+    if (status === 401) void reply.header("www-authenticate", challengeFor(raw));
+    void reply.status(status).type("application/json").send(body);
+  });
+  const runner = new RouteRunner({ callers, limits, basePath, checksResponses, explain });
+  for (const route of options.routes ?? routes) {
+    const handler = runner.handlerOf(route);
+    app.route({ method: route.method, url: routerPath(route.path), handler });
+  }
+  if (consoleFiles !== undefined) serveConsole(app, consoleFiles, basePath);
+  serveSignInLinks(app, callers, basePath);
+  await app.ready();
+  return {
+    handle(request, response) {
+      request.url = pathBelow(basePath, request.url ?? "/");
+      closeOnStall(request, response.setHeaders(securityHeaders), limits.stallMs);
+      app.routing(request, response);
+    },
+    close: () => callers.close(),
+  };
+}
+
+function createRouter(
+  sendError: (error: unknown, request: FastifyRequest, reply: FastifyReply) => void,
+): FastifyInstance {
   const app = Fastify({
-    bodyLimit: BODY_BYTES_MAX,
     routerOptions: { maxParamLength: 16_384, ignoreTrailingSlash: true },
     frameworkErrors: sendError,
   });
-  app.setErrorHandler(sendError);
-  app.setNotFoundHandler(({ method, url }) => {
-    throw new ApiError(404, `no such route: ${method} ${url.split("?")[0]}`);
-  });
-  for (const route of routes) {
-    void app.register(async (scope) => addRoute(scope, route, callers, options));
+  // Routes read their own bodies, so Fastify must leave them alone.
+  const methods = ["GET", "POST", "PUT", "PATCH", "DELETE"] as const;
+  for (const method of [...methods.slice(1), "OPTIONS"]) {
+    app.addHttpMethod(method, { hasBody: false, overrideExisting: true });
   }
-  await app.ready();
-  return {
-    handle: (request, response) => app.routing(request, response),
-    close: () => callers.close(),
-  };
+  app.addHook("onRequest", async ({ raw }) => checkSameOrigin(raw));
+  app.setErrorHandler(sendError);
+  app.setNotFoundHandler((request, reply) => {
+    const url = request.url.split("?")[0]!;
+    const allow = methods.filter((method) => app.findRoute({ method, url }) !== null).join(", ");
+    if (allow === "") throw new ApiError(404, `no such route: ${request.method} ${url}`);
+    void reply.header("allow", allow);
+    throw new ApiError(405, `${url} only supports ${allow}`);
+  });
+  return app;
+}
+
+/** Strips the base path, and the scheme and host that a request for a proxy has. */
+function pathBelow(basePath: string, target: string): string {
+  const path = target.replace(/^https?:\/\/[^/?]*/i, "");
+  const isBelow = path.startsWith(basePath) && /^(?:[/?]|$)/.test(path.slice(basePath.length));
+  const rest = isBelow ? path.slice(basePath.length) : path;
+  // Confluent Server and Confluent Cloud serve v3 below /kafka.
+  return (rest.startsWith("/") ? rest : `/${rest}`).replace(/^\/kafka(?=\/v3\/)/, "");
 }
 
 /** Converts `/topics/{name}/configs:alter` to Fastify's syntax, in which `::` is a colon. */
 function routerPath(path: string): string {
   return path.replaceAll(":", "::").replaceAll(/\{(\w+)\}/g, ":$1");
-}
-
-function addRoute(
-  scope: FastifyInstance,
-  route: Route,
-  callers: Callers,
-  options: ApiOptions,
-): void {
-  const parseParams = parameterParser("path", route.params ?? {});
-  const parseQuery = parameterParser("query", route.query ?? {});
-  if (route.streamedBody !== undefined) {
-    scope.removeAllContentTypeParsers();
-    scope.addContentTypeParser([...route.streamedBody], (_request, _body, done) => done(null));
-  }
-  const body = route.streamedBody === undefined ? route.body : undefined;
-  scope.route({
-    method: route.method,
-    url: routerPath(route.path),
-    async handler(request, reply) {
-      const ended = new AbortController();
-      reply.raw.once("close", () => ended.abort());
-      const result = await route.handle({
-        params: parseParams(request.params),
-        query: parseQuery(request.query),
-        body: body && validate("body", body, request.body),
-        raw: request.raw,
-        reply: reply.status(statusOf(route)),
-        signal: ended.signal,
-        baseUrl: `${request.protocol}://${request.host}`,
-        callers,
-      });
-      if (result instanceof StreamedResponse) {
-        return reply
-          .headers(result.headers)
-          .send(Readable.from(result.chunks, { objectMode: false }));
-      }
-      if (options.checksResponses === true) checkResponse(route, result);
-      return reply.send(result);
-    },
-  });
-}
-
-function checkResponse({ id, response }: Route, result: unknown): void {
-  try {
-    if (response !== undefined) validate("response", response, result);
-  } catch (error) {
-    throw new Error(`${id}: ${(error as Error).message}`, { cause: error });
-  }
 }

@@ -6,7 +6,12 @@ import type { KafkaOptions } from "../../clients/node/src/index.ts";
 export type Credentials =
   | { readonly kind: "none" }
   | { readonly kind: "password"; readonly username: string; readonly password: string }
-  | { readonly kind: "token"; readonly token: string }
+  | {
+      readonly kind: "token";
+      readonly token: string;
+      /** Returns the token that has replaced `token` by now, if it's one that gets refreshed. */
+      readonly current?: () => Promise<string>;
+    }
   /** A client certificate in DER form. The HTTPS server has verified it. */
   | { readonly kind: "certificate"; readonly certificate: Uint8Array };
 
@@ -19,6 +24,20 @@ export type Login = {
   readonly expiresMs: number;
 };
 
+/** The random values that tie the start of an OpenID Connect sign-in to its end. */
+export type OpenIdChecks = {
+  readonly state: string;
+  readonly nonce: string;
+  readonly verifier: string;
+};
+
+export type OpenIdProvider = {
+  /** Returns the address of the provider's sign-in page. */
+  begin(callbackUrl: string, checks: OpenIdChecks): Promise<string>;
+  /** Exchanges the code in the address that the provider sent the browser to. */
+  finish(callbackUrl: URL, checks: OpenIdChecks): Promise<Credentials>;
+};
+
 export type Cluster = {
   /** Routes accept this name as well as the cluster id. */
   readonly name: string;
@@ -27,6 +46,13 @@ export type Cluster = {
   readonly isReadOnly: boolean;
   readonly schemaRegistryUrl: string | null;
   readonly connectUrl: string | null;
+  /** Text that the console shows to everyone, also before they sign in. */
+  readonly notice?: string | undefined;
+  /** Token in the address that `gofka console` prints. `logIn` accepts it. */
+  readonly startToken?: string | undefined;
+  readonly openId?: OpenIdProvider | undefined;
+  /** Updates `logins`. Needs no credentials, and rejects if the cluster is unreachable. */
+  probe?(): Promise<void>;
   /** Rejects with an `ApiError` of status 401 if the credentials are wrong. */
   logIn(credentials: Credentials, address: string): Promise<Login>;
 };

@@ -17,6 +17,8 @@ type Contract<Params, Query, Body, Response> = {
   /** Heading in the OpenAPI document. */
   readonly tag: string;
   readonly summary: string;
+  /** Details below the summary. */
+  readonly description?: string;
   readonly params?: Params;
   readonly query?: Query;
   readonly body?: Body;
@@ -27,6 +29,8 @@ type Contract<Params, Query, Body, Response> = {
   readonly streamedResponse?: readonly string[];
   /** Status on success. Default: 200, or 204 without a `response`. */
   readonly status?: number;
+  /** A second status on success, with the same response. The handler sets it. */
+  readonly otherStatus?: number;
   /** A read-only cluster rejects routes that write. Default: true unless the method is GET. */
   readonly writes?: boolean;
 };
@@ -38,7 +42,7 @@ export type ApiRequest<Params = unknown, Query = unknown, Body = unknown> = {
   readonly raw: IncomingMessage;
   /** For setting headers. */
   readonly reply: FastifyReply;
-  /** Aborts when the response has ended or the client has disconnected. */
+  /** Aborts when the response has ended, the client has disconnected, or its login has ended. */
   readonly signal: AbortSignal;
   /** The absolute URL under which the client reaches the API, without a final slash. */
   readonly baseUrl: string;

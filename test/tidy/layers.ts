@@ -174,7 +174,7 @@ export const layers: readonly Layer[] = [
   layer(
     "src/rest",
     [sharedBase, publicClient, "src/records", "src/reports"],
-    node("http", "stream", "crypto", "events", "net", "tls", "zlib"),
+    node("http", "stream", "crypto", "events", "net", "tls", "util", "zlib"),
     ["fastify", "typebox", "openid-client"],
   ),
 

@@ -1,0 +1,60 @@
+// Reads the credentials that a request carries itself: in its header, or in its TLS handshake.
+
+import { createHmac, randomBytes, timingSafeEqual } from "node:crypto";
+import type { IncomingMessage } from "node:http";
+import { TLSSocket } from "node:tls";
+import type { Cluster, Credentials } from "../cluster.ts";
+import { ApiError } from "../errors.ts";
+
+const digestKey = randomBytes(32);
+
+export function unauthorized(message: string): ApiError {
+  return new ApiError(401, message, 40101);
+}
+
+/** Returns 256 random bits in a form that fits into addresses and cookies. */
+export function randomToken(): string {
+  return randomBytes(32).toString("base64url");
+}
+
+/** Returns a key for a secret. The time that a look-up by this key takes reveals nothing. */
+export function digestOf(text: string): string {
+  return createHmac("sha256", digestKey).update(text).digest("base64");
+}
+
+export function isSameToken(one: string, other: string): boolean {
+  return timingSafeEqual(Buffer.from(digestOf(one)), Buffer.from(digestOf(other)));
+}
+
+/**
+ * Returns the first credentials of a kind that the cluster accepts. Others are ignored, because a
+ * proxy may pass on its own `Authorization` header.
+ */
+export function credentialsOf(request: IncomingMessage, { name, logins }: Cluster): Credentials {
+  const [, scheme = "", value = ""] =
+    /^(\w+) +(.*)$/.exec(request.headers.authorization ?? "") ?? [];
+  if (/^basic$/i.test(scheme) && logins.includes("password")) return passwordIn(value);
+  if (/^bearer$/i.test(scheme) && logins.includes("token")) return { kind: "token", token: value };
+  const { socket } = request;
+  if (logins.includes("certificate") && socket instanceof TLSSocket && socket.authorized) {
+    const certificate = socket.getPeerX509Certificate()?.raw;
+    if (certificate !== undefined) return { kind: "certificate", certificate };
+  }
+  if (logins.includes("none")) return { kind: "none" };
+  throw unauthorized(`cluster "${name}" requires a login: ${logins.join(" or ")}`);
+}
+
+function passwordIn(encoded: string): Credentials {
+  const [, username, password] =
+    /^([^:]+):(.+)$/s.exec(Buffer.from(encoded, "base64").toString()) ?? [];
+  if (username === undefined || password === undefined) {
+    throw unauthorized("the Authorization header must have user:password in base64");
+  }
+  return { kind: "password", username, password };
+}
+
+/** Returns a `WWW-Authenticate` header. For `Basic`, a browser would open a dialog of its own. */
+export function challengeFor({ headers }: IncomingMessage): string {
+  const isBrowser = /^Mozilla\/.*Gecko/.test(headers["user-agent"] ?? "");
+  return isBrowser ? 'Bearer realm="gofka"' : 'Basic realm="gofka", charset="UTF-8"';
+}
