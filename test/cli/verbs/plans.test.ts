@@ -5,7 +5,7 @@ import { patternOf } from "../../../src/cli/verbs/choose.ts";
 import { csvLines } from "../../../src/cli/verbs/input-file.ts";
 import { offsetsInFile } from "../../../src/cli/verbs/groups/reset-plan.ts";
 import { planIn } from "../../../src/cli/verbs/partitions/reassign.ts";
-import { spread } from "../../../src/cli/verbs/partitions/spread.ts";
+import { spread } from "../../../src/reports/spread.ts";
 import { durationOf, timeOf } from "../../../src/cli/frame/times.ts";
 import { spanText } from "../../../src/reports/text.ts";
 

@@ -6,6 +6,7 @@ import {
   describeFeatures,
 } from "../../../../clients/node/src/admin/cluster-state.ts";
 import { describeTopics } from "../../../../clients/node/src/admin/topics.ts";
+import { loadByNode } from "../../../reports/node-load.ts";
 import { verb } from "../../frame/verb.ts";
 
 export const command = verb({
@@ -36,14 +37,7 @@ export const command = verb({
       describeFeatures(requests),
     ]);
     const own = topics.filter(({ isInternal }) => !isInternal);
-    const leads = new Map<number, number>();
-    const keeps = new Map<number, number>();
-    const count = (counts: Map<number, number>, broker: number): void =>
-      void counts.set(broker, (counts.get(broker) ?? 0) + 1);
-    for (const { leader, replicas } of topics.flatMap(({ partitions }) => partitions)) {
-      count(leads, leader);
-      for (const replica of replicas) count(keeps, replica);
-    }
+    const loads = loadByNode(topics);
     show([
       {
         cluster: clusterId,
@@ -53,8 +47,8 @@ export const command = verb({
         brokers: brokers.map(({ nodeId, host, port, rack, isFenced }) => ({
           broker: nodeId,
           address: bootstrapAddress({ host, port }),
-          leads: leads.get(nodeId) ?? 0,
-          replicas: keeps.get(nodeId) ?? 0,
+          leads: loads.get(nodeId)?.leaders ?? 0,
+          replicas: loads.get(nodeId)?.replicas ?? 0,
           rack,
           fenced: isFenced || null,
         })),

@@ -1,5 +1,6 @@
 // `gofka cluster quorum`.
 
+import { lagOf, roleOf } from "../../../reports/quorum-members.ts";
 import { verb } from "../../frame/verb.ts";
 import { isoTime } from "../../frame/times.ts";
 import { quorumOf } from "./voters.ts";
@@ -27,18 +28,17 @@ export const command = verb({
   async run({ show, say, requests }) {
     const quorum = await quorumOf(await requests());
     const { leaderId, leaderEpoch, highWatermark, members } = quorum;
-    const end = members.find(({ nodeId }) => nodeId === leaderId)?.logEndOffset ?? highWatermark;
     show([
       {
         leader: leaderId < 0 ? null : leaderId,
         term: leaderEpoch,
         committed: highWatermark,
-        members: members.map(({ nodeId, votes, logEndOffset, lastFetchMs, lastCaughtUpMs }) => ({
-          node: nodeId,
-          role: votes ? (nodeId === leaderId ? "leader" : "voter") : "observer",
-          lag: Math.max(0, end - logEndOffset),
-          lastFetch: isoTime(lastFetchMs),
-          lastCaughtUp: isoTime(lastCaughtUpMs),
+        members: members.map((member) => ({
+          node: member.nodeId,
+          role: roleOf(quorum, member),
+          lag: lagOf(quorum, member),
+          lastFetch: isoTime(member.lastFetchMs),
+          lastCaughtUp: isoTime(member.lastCaughtUpMs),
         })),
       },
     ]);

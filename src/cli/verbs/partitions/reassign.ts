@@ -9,7 +9,9 @@ import {
 import type { AdminRequests, TopicPartition } from "../../../../clients/node/src/admin/requests.ts";
 import type { DescribedTopic } from "../../../../clients/node/src/admin/topics.ts";
 import { describeTopics } from "../../../../clients/node/src/admin/topics.ts";
-import { ClientError } from "../../../../clients/node/src/client-error.ts";
+import { foreseenError, keyOf, moveOf, movesOf } from "../../../reports/reassignments.ts";
+import type { PlacedPartition } from "../../../reports/spread.ts";
+import { spread } from "../../../reports/spread.ts";
 import type { Call } from "../../frame/call.ts";
 import { errorField, showChanges } from "../../frame/call.ts";
 import { CommandError, usageError } from "../../frame/errors.ts";
@@ -20,8 +22,6 @@ import { Interruption } from "../../signals.ts";
 import { counted } from "../../../reports/text.ts";
 import { brokersOf, choosePartitions } from "../choose.ts";
 import { readText } from "../input-file.ts";
-import type { PlacedPartition } from "./spread.ts";
-import { spread } from "./spread.ts";
 
 const POLL_INTERVAL_MS = 500;
 const ROWS_SHOWN = 30;
@@ -67,13 +67,7 @@ export const command = verb({
     const topics = await describeTopics(requests, null);
     if (args.has("--cancel")) return await cancel(call, requests, topics);
     const plan = await planOf(call, requests, topics);
-    const known = new Map(choosePartitions([], topics).map((each) => [keyOf(each), each.replicas]));
-    const rows = plan
-      .map((each) => {
-        const { topic, partition, replicas: to } = each;
-        return { topic, partition, from: known.get(keyOf(each)) ?? [], to };
-      })
-      .filter(({ from, to }) => from.join() !== to.join());
+    const rows = movesOf(choosePartitions([], topics), plan);
     if (rows.length === 0) say("no replicas need to move");
     if (args.has("--dry-run") || rows.length === 0) {
       const { brokers } = await describeCluster(requests);
@@ -99,24 +93,6 @@ export const command = verb({
     return interrupted || code;
   },
 });
-
-function keyOf({ topic, partition }: TopicPartition): string {
-  return `${topic} ${partition}`;
-}
-
-/** The protocol has no dry run, so a plan from a file is checked here. */
-function foreseenError(
-  { topic, partition, from, to }: TopicPartition & Record<"from" | "to", readonly number[]>,
-  nodeIds: readonly number[],
-): ClientError | null {
-  if (from.length === 0) {
-    const about = `partition ${partition} of "${topic}" not found`;
-    return new ClientError("refused", "UNKNOWN_TOPIC_OR_PARTITION", about);
-  }
-  const missing = to.find((nodeId) => !nodeIds.includes(nodeId) && !from.includes(nodeId));
-  if (missing === undefined) return null;
-  return new ClientError("refused", "INVALID_REPLICA_ASSIGNMENT", `broker ${missing} not found`);
-}
 
 async function planOf(
   { args, terminal }: Pick<Call, "args" | "terminal">,
@@ -233,9 +209,9 @@ async function cancel(
   if (isDry) call.say("dry run: nothing was changed");
   return showChanges(
     call,
-    moves.map(({ topic, partition, replicas, addingReplicas }, at) => ({
-      ...{ topic, partition, from: replicas },
-      to: replicas.filter((nodeId) => !addingReplicas.includes(nodeId)),
+    moves.map((each, at) => ({
+      ...{ topic: each.topic, partition: each.partition, from: each.replicas },
+      to: moveOf(each).from,
       error: changed[at]?.error ?? null,
     })),
   );

@@ -4,6 +4,7 @@ import {
   abortTransaction,
   describeProducers,
 } from "../../../../clients/node/src/admin/transactions.ts";
+import { findOpenTransaction } from "../../../reports/transactions.ts";
 import { CommandError, usageError } from "../../frame/errors.ts";
 import { verb } from "../../frame/verb.ts";
 import { partitionsOf } from "../choose.ts";
@@ -44,12 +45,7 @@ export const command = verb({
     const requests = await connect();
     const [described] = await describeProducers(requests, [{ topic, partition }]);
     if (described?.error) throw described.error;
-    const found = described?.producers.find(
-      ({ producerId, transactionStart }) =>
-        transactionStart !== null &&
-        (start === undefined || transactionStart === start) &&
-        (producer === undefined || producerId === producer),
-    );
+    const found = findOpenTransaction(described?.producers ?? [], { start, producerId: producer });
     if (found === undefined) {
       throw new CommandError(`no matching open transaction in ${topic}-${partition}`);
     }

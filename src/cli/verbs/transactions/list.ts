@@ -1,16 +1,11 @@
 // `gofka transactions list`.
 
 import { listTransactions } from "../../../../clients/node/src/admin/transactions.ts";
+import { transactionStates } from "../../../reports/transactions.ts";
 import { ExitCode, explainError } from "../../frame/errors.ts";
 import { verb } from "../../frame/verb.ts";
 import { statesIn } from "../choose.ts";
 import { durationOf } from "../../frame/times.ts";
-
-/** `TransactionState` in Kafka. */
-const states = [
-  ...["Empty", "Ongoing", "PrepareCommit", "PrepareAbort", "CompleteCommit", "CompleteAbort"],
-  ...["PrepareEpochFence", "Dead"],
-];
 
 export const command = verb({
   description: "list transactional IDs and their states",
@@ -36,7 +31,7 @@ export const command = verb({
     coordinator: "ID of the coordinating broker",
   },
   async run({ args, show, say, requests }) {
-    const wanted = statesIn(args.all("--state"), states);
+    const wanted = statesIn(args.all("--state"), transactionStates);
     const longer = args.text("--longer-than");
     const { transactions, errors } = await listTransactions(await requests(), {
       states: wanted,

@@ -1,5 +1,7 @@
-// Users, ACLs and quotas.
+// Users and quotas. ACLs are part of Confluent's API, in ../v3.
 
 import type { Route } from "../../route.ts";
+import { quotaRoutes } from "./quotas.ts";
+import { userRoutes } from "./users.ts";
 
-export const accessRoutes: readonly Route[] = [];
+export const accessRoutes: readonly Route[] = [...userRoutes, ...quotaRoutes];

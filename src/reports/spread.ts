@@ -1,7 +1,7 @@
 // Plans replica placement: moves as few replicas as possible, balances them across brokers, and
 // puts a partition's replicas in different racks where it can.
 
-import type { TopicPartition } from "../../../../clients/node/src/admin/requests.ts";
+import type { TopicPartition } from "../../clients/node/src/index.ts";
 
 export type PlacedPartition = TopicPartition & { readonly replicas: readonly number[] };
 export type Place = { readonly nodeId: number; readonly rack: string | null };

@@ -1,0 +1,109 @@
+// Calls Kafka Connect's REST API. Errors never quote the URL or Connect's response, because both can
+// contain secrets.
+
+import Type from "typebox";
+import type { Static } from "typebox";
+import { Compile } from "typebox/compile";
+import { ApiError } from "../../errors.ts";
+import { nullable } from "../../schemas.ts";
+
+const TIMEOUT_MS = 10_000;
+const RESPONSE_BYTES_MAX = 16 * 1024 * 1024;
+
+const optionalText = Type.Optional(nullable(Type.String()));
+const stateFields = { state: Type.String(), worker_id: optionalText, trace: optionalText };
+const Connector = Type.Object({
+  status: Type.Optional(
+    Type.Object({
+      type: optionalText,
+      connector: Type.Object(stateFields),
+      tasks: Type.Array(Type.Object({ id: Type.Integer(), ...stateFields })),
+    }),
+  ),
+  info: Type.Optional(
+    Type.Object({ config: nullable(Type.Record(Type.String(), nullable(Type.String()))) }),
+  ),
+});
+const Connectors = Type.Record(Type.String(), Connector);
+
+export type ReportedConnector = Static<typeof Connector>;
+
+export class ConnectClient {
+  readonly #base: string;
+  readonly #headers: Record<string, string> = { accept: "application/json" };
+  readonly #timeoutMs: number;
+
+  /** Credentials in `url` are sent as Basic authentication. */
+  constructor(url: string, timeoutMs = TIMEOUT_MS) {
+    const parsed = URL.parse(url);
+    if (parsed === null) throw new ApiError(502, "the URL of Kafka Connect is invalid");
+    const { origin, pathname, username, password } = parsed;
+    this.#base = origin + pathname.replace(/\/$/, "");
+    this.#timeoutMs = timeoutMs;
+    if (username === "") return;
+    // Decodes to bytes, and keeps a percent sign that doesn't start an escape.
+    const login = `${username}:${password}`.replaceAll(/%([\da-f]{2})/gi, (_, hex: string) =>
+      String.fromCodePoint(Number.parseInt(hex, 16)),
+    );
+    this.#headers["authorization"] = `Basic ${btoa(login)}`;
+  }
+
+  /** Returns the connectors by name. */
+  async connectors(): Promise<Readonly<Record<string, ReportedConnector>>> {
+    const { status, text } = await this.#send("GET", "/connectors?expand=status&expand=info");
+    if (status !== 200) throw refusal(status);
+    try {
+      const found: unknown = JSON.parse(text);
+      if (Compile(Connectors).Check(found)) return found;
+    } catch {
+      // The parser's message quotes the response.
+    }
+    throw new ApiError(502, "the response isn't a list of connectors; check Kafka Connect's URL");
+  }
+
+  /** Restarts a connector and its tasks. */
+  async restart(name: string, onlyFailed: boolean): Promise<void> {
+    const missing = new ApiError(404, `connector "${name}" doesn't exist`);
+    // In a URL, dots would select another path, however they're encoded.
+    if (name === "." || name === ".." || !name.isWellFormed()) throw missing;
+    const query = `includeTasks=true&onlyFailed=${onlyFailed}`;
+    const path = `/connectors/${encodeURIComponent(name)}/restart?${query}`;
+    const { status } = await this.#send("POST", path);
+    if (status >= 300) throw status === 404 ? missing : refusal(status);
+  }
+
+  async #send(method: string, path: string): Promise<{ status: number; text: string }> {
+    const signal = AbortSignal.timeout(this.#timeoutMs);
+    const options = { method, headers: this.#headers, redirect: "manual", signal } as const;
+    try {
+      const response = await fetch(this.#base + path, options);
+      return { status: response.status, text: await boundedText(response) };
+    } catch (error) {
+      if (error instanceof ApiError) throw error;
+      if (!signal.aborted) throw new ApiError(502, "Kafka Connect can't be reached");
+      throw new ApiError(504, `Kafka Connect didn't respond within ${this.#timeoutMs} ms`);
+    }
+  }
+}
+
+async function boundedText({ body }: Response): Promise<string> {
+  const chunks: Uint8Array[] = [];
+  let bytes = 0;
+  for await (const chunk of (body ?? []) as AsyncIterable<Uint8Array>) {
+    bytes += chunk.length;
+    if (bytes > RESPONSE_BYTES_MAX) {
+      throw new ApiError(502, "Kafka Connect's response is larger than 16 MiB");
+    }
+    chunks.push(chunk);
+  }
+  return Buffer.concat(chunks).toString();
+}
+
+function refusal(status: number): ApiError {
+  if (status === 409) return new ApiError(409, "Kafka Connect is rebalancing; try again");
+  if (status === 401 || status === 403) {
+    return new ApiError(502, "Kafka Connect rejected the login; check the credentials in its URL");
+  }
+  const advice = status >= 300 && status < 400 ? "; redirects aren't followed" : "";
+  return new ApiError(502, `Kafka Connect responded with status ${status}${advice}`);
+}
