@@ -36,7 +36,15 @@ it("reports who created, changed and deleted a topic, and rejects invalid querie
     ["0-1", 1, null, "the topic was deleted"],
   ]);
   assert.match(events[0]!.by!, /^User:ANONYMOUS, client ops "\n\\, from 127\.0\.0\.1$/);
-  for (const query of ["topic=a&topics=b", "limit=many", "curves=week", "node=x"]) {
+  for (const query of [
+    "topic=a&topics=b",
+    "limit=many",
+    "curves=week",
+    "node=x",
+    "group=g&assignment=true",
+    "curves=hour&total=true",
+    "kinds=node",
+  ]) {
     const refused = await ask(query);
     assert.equal(refused.status, 400, query);
     assert.match(await refused.text(), /accepts topic=NAME/);

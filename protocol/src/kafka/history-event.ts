@@ -158,6 +158,32 @@ export type HistoryEvent = Happening & {
   readonly by?: string;
 };
 
+export type AssignedMember = {
+  readonly member: string;
+  readonly client: string;
+  readonly host: string;
+  /** The member's `group.instance.id`, or null. */
+  readonly instance: string | null;
+  /** `partitions` holds ranges, such as `0-3,7`. */
+  readonly topics: readonly { readonly topic: string; readonly partitions: string }[];
+};
+
+/**
+ * A group's assignment at the end of a rebalance. It isn't a `HistoryEvent`: nodes store it
+ * separately, and return it only on request.
+ */
+export type GroupAssigned = {
+  readonly what: "assigned";
+  readonly group: string;
+  readonly generation: number;
+  /** Milliseconds since 1970. */
+  readonly atMs: number;
+  /** Null if the assignment was too large to record. */
+  readonly members: readonly AssignedMember[] | null;
+  /** True if topics that you may not describe were left out. */
+  readonly hidesTopics?: boolean;
+};
+
 /** Formats ascending numbers as ranges: 0, 1, 2, 3, 7 becomes `0-3,7`. */
 export function rangesOf(numbers: readonly number[]): string {
   const parts: string[] = [];

@@ -3,7 +3,7 @@
 
 import type { Curves, Span } from "./curves.ts";
 import { spans } from "./curves.ts";
-import type { HistoryEvent } from "./history-event.ts";
+import type { GroupAssigned, HistoryEvent } from "./history-event.ts";
 
 /** An omitted filter matches everything. */
 export type HistoryQuery = {
@@ -17,6 +17,12 @@ export type HistoryQuery = {
   readonly limit?: number;
   /** Also returns time series for the topic or group. */
   readonly curves?: Span;
+  /** Only events of these kinds. */
+  readonly kinds?: readonly HistoryEvent["what"][];
+  /** With `curves`, returns the sum of all topics except internal ones. */
+  readonly total?: boolean;
+  /** Also returns the last assignment of `group` at or before `toMs`. */
+  readonly assignment?: boolean;
 };
 
 export type HistoryFound = {
@@ -28,6 +34,10 @@ export type HistoryFound = {
   readonly sinceMs: number | null;
   /** Absent if not requested, or if this node has no data. */
   readonly curves?: Curves;
+  /** Absent if not requested, or if none was recorded. */
+  readonly assignment?: GroupAssigned;
+  /** Time of the oldest recorded assignment of any group. Absent if not requested, or if there's none. */
+  readonly assignmentsSinceMs?: number;
 };
 
 const fields = {
@@ -38,6 +48,9 @@ const fields = {
   node: "number",
   limit: "number",
   curves: "string",
+  kinds: "object",
+  total: "boolean",
+  assignment: "boolean",
 } as const;
 
 const QUERY_BYTES_MAX = 64 * 1024;
@@ -56,6 +69,7 @@ export function historyQueryIn(bytes: Uint8Array): HistoryQuery | undefined {
   });
   if (given.some(({ isRight }) => !isRight)) return undefined;
   const query: HistoryQuery = Object.fromEntries(given.map(({ name, field }) => [name, field]));
+  if (query.kinds !== undefined && !Array.isArray(query.kinds)) return undefined;
   return query.curves === undefined || Object.hasOwn(spans, query.curves) ? query : undefined;
 }
 

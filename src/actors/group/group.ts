@@ -5,7 +5,7 @@
 //   classic/          the classic protocol; `ClassicGroup` owns its state
 //   consumer/         the consumer protocol (KIP-848); `ConsumerGroup` owns its state
 //   offsets/          committed offsets; `OffsetStore` owns them
-//   rebalance-log.ts  causes and durations of rebalances
+//   rebalance-log.ts  causes, durations and results of rebalances
 //   records.ts        the format in `__consumer_offsets`
 //
 // Clients don't see a change until it's durable, so everything that was acknowledged survives a

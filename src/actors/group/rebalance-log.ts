@@ -7,6 +7,7 @@ import { historyRef } from "../history/messages.ts";
 import type { Member } from "./consumer/consumer-group.ts";
 import type { ChangedTopic, Rebalance, RebalanceCause } from "./messages.ts";
 import { catalogOf } from "./messages.ts";
+import { recordedAssignment } from "./recorded-assignment.ts";
 import type { GroupState } from "./state.ts";
 
 const REBALANCES_KEPT = 32;
@@ -180,6 +181,10 @@ export class RebalanceLog {
       ...{ changes, changeCount, halfMs, last, atMs: environment.wallMs() },
     } as const;
     out.tell(historyRef(), "noted", { events: [event] });
+    if (state === "Empty") return;
+    const { group, generation, atMs } = event;
+    const assigned = { group, generation, atMs, members: recordedAssignment(this.#group) };
+    out.tell(historyRef(), "assigned", { what: "assigned", ...assigned });
   }
 }
 

@@ -8,10 +8,10 @@ import {
   batchSizeAt,
   BatchBuilder,
   isCrcRight,
+  maxTimestampOf,
   nextOffsetOf,
   recordsOf,
 } from "../../../protocol/src/kafka/record-batch.ts";
-import type { HistoryEvent } from "../../../protocol/src/kafka/history-event.ts";
 import type { Routine } from "../../runtime/routine.ts";
 import { borrowing, disk, tryDisk } from "../../runtime/routine.ts";
 import { writeAll } from "../../storage/disk-steps.ts";
@@ -25,7 +25,19 @@ export const historyBounds: HistoryBounds = {
 /** Limit on a batch's decompressed size. Real batches are far smaller. */
 export const INFLATED_MAX = 16 * 1024 * 1024;
 
-export type Segment = { readonly path: string; bytes: number };
+export type StoredEvent = {
+  readonly what: string;
+  readonly atMs: number;
+  readonly offset?: number;
+};
+
+export type Segment = {
+  readonly path: string;
+  bytes: number;
+  /** Times of the first and the newest event, once known. They let a search skip reading the file. */
+  firstMs?: number;
+  newestMs?: number;
+};
 /** First record of each segment: the last metadata log offset that earlier segments cover. */
 type Mark = { readonly what: "segment"; readonly offset: number };
 
@@ -34,6 +46,7 @@ const utf8 = new TextDecoder();
 export class HistoryFile {
   readonly #directory: string;
   readonly #bounds: HistoryBounds;
+  readonly #hasOffsets: boolean;
   /** Oldest first. Undefined until the directory has been read. */
   #segments: Segment[] | undefined;
   #nextOffset = 0;
@@ -41,7 +54,9 @@ export class HistoryFile {
   #followed = -1;
   #followedBefore = -1;
 
-  constructor(directory: string, bounds: HistoryBounds) {
+  /** Without `hasOffsets`, opening doesn't search the files for a metadata log offset. */
+  constructor(directory: string, bounds: HistoryBounds, { hasOffsets = true } = {}) {
+    this.#hasOffsets = hasOffsets;
     this.#directory = directory;
     this.#bounds = bounds;
   }
@@ -55,7 +70,7 @@ export class HistoryFile {
   }
 
   /** Returns true if the event is already stored. A node replays its metadata log at startup. */
-  has({ offset = Infinity }: HistoryEvent): boolean {
+  has({ offset = Infinity }: StoredEvent): boolean {
     return offset <= this.#followedBefore;
   }
 
@@ -73,7 +88,7 @@ export class HistoryFile {
     // The last segment may be empty.
     for (const segment of segments.toReversed()) {
       yield* this.#recover(segment);
-      if (this.#followed >= 0) break;
+      if (this.#followed >= 0 || !this.#hasOffsets) break;
     }
     this.#followedBefore = this.#followed;
     this.#segments = segments;
@@ -101,6 +116,7 @@ export class HistoryFile {
       yield* disk("truncate", { path, size: end });
       segment.bytes = end;
     }
+    if (!this.#hasOffsets) return;
     for (const at of starts.toReversed()) {
       for (const { value } of recordsOf(bytes, at, INFLATED_MAX)) {
         const { offset = -1 } = eventIn(value) ?? {};
@@ -111,7 +127,7 @@ export class HistoryFile {
   }
 
   /** `texts` holds the events as JSON. Events should be roughly in time order. */
-  *append(events: readonly HistoryEvent[], texts: readonly string[]): Routine<Outcome<null>> {
+  *append(events: readonly StoredEvent[], texts: readonly string[]): Routine<Outcome<null>> {
     const segment = yield* this.#segmentFor();
     if (!segment.ok) return segment;
     const { path, bytes: position } = segment.value;
@@ -128,6 +144,9 @@ export class HistoryFile {
       return written;
     }
     segment.value.bytes += batch.length;
+    if (segment.value.newestMs !== undefined) {
+      segment.value.newestMs = Math.max(segment.value.newestMs, Number(maxTimestampOf(batch, 0)));
+    }
     this.#nextOffset += builder.recordCount;
     for (const { offset = -1 } of events) this.#followed = Math.max(this.#followed, offset);
     return success(null);
@@ -149,17 +168,17 @@ export class HistoryFile {
     const path = `${this.#directory}/${offsetFileName(this.#nextOffset, LOG_SUFFIX)}`;
     const created = yield* tryDisk("create", { path });
     if (!created.ok) return created;
-    const segment = { path, bytes: 0 };
+    const segment = { path, bytes: 0, newestMs: 0 };
     segments.push(segment);
     return success(segment);
   }
 }
 
 /** Returns undefined if the record isn't valid JSON. */
-export function eventIn(value: Uint8Array | null): HistoryEvent | undefined {
+export function eventIn(value: Uint8Array | null): StoredEvent | undefined {
   if (value === null) return undefined;
   try {
-    return JSON.parse(utf8.decode(value)) as HistoryEvent;
+    return JSON.parse(utf8.decode(value)) as StoredEvent;
   } catch (error) {
     if (error instanceof SyntaxError) return undefined;
     throw error;

@@ -1,9 +1,7 @@
-// A node's history: a record of what changed and why. Events are written in small batches. A full
-// or failing disk never stops the node: the newest events stay in memory until they can be written,
-// and older ones are dropped.
+// A node's history: a record of what changed and why. Group assignments can be large, so they have
+// files and a size limit of their own, and never push out other events.
 
-import type { Outcome } from "../../../protocol/src/base/outcome.ts";
-import type { HistoryEvent } from "../../../protocol/src/kafka/history-event.ts";
+import type { GroupAssigned, HistoryEvent } from "../../../protocol/src/kafka/history-event.ts";
 import type { HistoryFound, HistoryQuery } from "../../../protocol/src/kafka/history-query.ts";
 import type {
   ActorKind,
@@ -14,42 +12,34 @@ import type {
   ReplyTo,
 } from "../../runtime/actor.ts";
 import type { Routine } from "../../runtime/routine.ts";
-import { askAll, askEffect, attempt } from "../../runtime/routine.ts";
+import { askAll, askEffect } from "../../runtime/routine.ts";
 import type { Curves } from "../../../protocol/src/kafka/curves.ts";
 import { sumOfCurves } from "../../../protocol/src/kafka/curves.ts";
 import { SerialQueue } from "../../runtime/serial-queue.ts";
 import { seriesRef } from "../series/messages.ts";
+import { EventLog } from "./event-log.ts";
 import type { HistoryBounds } from "./history-file.ts";
 import { HistoryFile, historyBounds } from "./history-file.ts";
 import type { HistoryProtocol, HistorySettings } from "./messages.ts";
 import { historyKind } from "./messages.ts";
-import { findEvents } from "./search.ts";
+import { assignmentSearch, eventSearch } from "./search.ts";
 
-/** Events that are written together compress better. */
-const WRITE_AFTER_MS = 200;
-const AGAIN_AFTER_MS = 10_000;
-const BATCH_CHARACTERS = 256 * 1024;
-/** Limit on unwritten events. Beyond it, the oldest are dropped. */
-const WAITING_CHARACTERS_MAX = 4 * 1024 * 1024;
 const SEARCHES_WAITING_MAX = 16;
 const CURVES_WITHIN_MS = 5_000;
+/** Size limit of the assignments, relative to that of the other events. */
+const ASSIGNMENTS_SHARE = 1 / 4;
 
 type Self = HistoryProtocol & { writeDue: Cast<Record<string, never>> };
-/** An event and its JSON text. */
-export type PendingEvent = { readonly event: HistoryEvent; readonly text: string };
 
 export class History implements Handlers<Self> {
   readonly #out: Outbox<Self>;
   readonly #environment: Environment;
-  readonly #file: HistoryFile;
+  readonly #events: EventLog<HistoryEvent>;
+  /** Opened on first use, so a node without groups has no directory for it. */
+  readonly #assignments: EventLog<GroupAssigned>;
   readonly #writes: SerialQueue;
   readonly #searches: SerialQueue;
-  #waiting: PendingEvent[] = [];
-  #characters = 0;
   #isDue = false;
-  #lost = 0;
-  /** Set so that only the first of consecutive failures is logged. */
-  #isFailing = false;
 
   constructor(
     { directory }: HistorySettings,
@@ -59,34 +49,30 @@ export class History implements Handlers<Self> {
   ) {
     this.#out = out;
     this.#environment = environment;
-    this.#file = new HistoryFile(directory, bounds);
+    const writeIn = this.#writeIn.bind(this);
+    this.#events = new EventLog(new HistoryFile(directory, bounds), out, writeIn);
+    // Earlier releases ignore any partition of the history's name, so a downgrade is safe.
+    const assignments = new HistoryFile(
+      directory.replace(/0$/, "1"),
+      { ...bounds, bytesMax: bounds.bytesMax * ASSIGNMENTS_SHARE },
+      { hasOffsets: false },
+    );
+    this.#assignments = new EventLog(assignments, out, writeIn);
     this.#writes = new SerialQueue(out);
     this.#searches = new SerialQueue(out);
-    this.#writes.enter(() => this.#open());
+    this.#writes.enter(() => this.#events.open());
   }
 
   onNoted({ events }: Self["noted"]["args"]): void {
     const nowMs = this.#environment.wallMs();
-    for (const each of events) {
-      if (this.#file.has(each)) continue;
-      const event = each.atMs > 0 ? each : { ...each, atMs: nowMs };
-      const text = JSON.stringify(event);
-      this.#waiting.push({ event, text });
-      this.#characters += text.length;
-    }
-    this.#forgetOldest();
-    this.#writeIn(this.#isFailing ? AGAIN_AFTER_MS : WRITE_AFTER_MS);
+    this.#events.add(events.map((each) => (each.atMs > 0 ? each : { ...each, atMs: nowMs })));
   }
 
-  #forgetOldest(): void {
-    let gone = 0;
-    while (this.#characters > WAITING_CHARACTERS_MAX && gone < this.#waiting.length) {
-      this.#characters -= this.#waiting[gone++]!.text.length;
-    }
-    if (gone === 0) return;
-    this.#waiting = this.#waiting.slice(gone);
-    this.#lost += gone;
+  onAssigned(assignment: GroupAssigned): void {
+    this.#assignments.add([assignment]);
   }
+
+  // ------------------------------------------------------------ writing
 
   #writeIn(ms: number): void {
     if (this.#isDue) return;
@@ -108,57 +94,9 @@ export class History implements Handlers<Self> {
     });
   }
 
-  // ------------------------------------------------------------ writing
-
-  *#open(): Routine<void> {
-    const opened = yield* attempt(this.#file.open());
-    if (!opened.ok) return this.#failed(opened);
-    this.#isFailing = false;
-    const fresh = this.#waiting.filter(({ event }) => !this.#file.has(event));
-    this.#waiting = fresh;
-    this.#characters = fresh.reduce((sum, { text }) => sum + text.length, 0);
-  }
-
   *#write(): Routine<void> {
-    if (!this.#file.isOpen) yield* this.#open();
-    while (this.#file.isOpen && this.#waiting.length > 0) {
-      const batch = this.#nextBatch();
-      const events = batch.map(({ event }) => event);
-      const texts = batch.map(({ text }) => text);
-      const written = yield* attempt(this.#file.append(events, texts));
-      const outcome = written.ok ? written.value : written;
-      if (!outcome.ok) return this.#failed(outcome);
-      // During the write, new events may have been added and the oldest dropped.
-      const done = new Set(batch);
-      this.#waiting = this.#waiting.filter((each) => !done.has(each));
-      this.#characters = this.#waiting.reduce((sum, { text }) => sum + text.length, 0);
-      this.#isFailing = false;
-    }
-    if (this.#lost === 0) return;
-    this.#out.log("warn", "dropped history events that couldn't be written", {
-      events: this.#lost,
-    });
-    this.#lost = 0;
-  }
-
-  #nextBatch(): readonly PendingEvent[] {
-    let characters = 0;
-    const end = this.#waiting.findIndex(({ text }) => {
-      characters += text.length;
-      return characters > BATCH_CHARACTERS;
-    });
-    return end < 0 ? this.#waiting : this.#waiting.slice(0, Math.max(end, 1));
-  }
-
-  #failed(fault: Outcome<unknown> & { ok: false }): void {
-    if (!this.#isFailing) {
-      this.#out.log("warn", "cannot write the history; its newest events are kept in memory", {
-        fault: fault.fault,
-        detail: fault.detail,
-      });
-    }
-    this.#isFailing = true;
-    this.#writeIn(AGAIN_AFTER_MS);
+    yield* this.#events.write();
+    if (this.#assignments.hasUnwritten) yield* this.#assignments.write();
   }
 
   // ------------------------------------------------------------ searching
@@ -170,22 +108,43 @@ export class History implements Handlers<Self> {
       return out.reply(replyTo, { events: [], isCut: true, sinceMs: null });
     }
     const search = this.#search.bind(this);
-    this.#searches.enter(function* () {
-      out.reply(replyTo, yield* search(query));
+    const enter = (): void =>
+      this.#searches.enter(function* () {
+        out.reply(replyTo, yield* search(query));
+      });
+    const assignments = this.#assignments;
+    if (query.assignment !== true || assignments.isOpen) return enter();
+    // Opening truncates a torn write, so it must not overlap with writing.
+    this.#writes.enter(function* () {
+      yield* assignments.open();
+      enter();
     });
   }
 
   *#search(query: HistoryQuery): Routine<HistoryFound> {
-    const waiting = this.#waiting.map(({ event }) => event);
-    const found = yield* findEvents(query, this.#file.segments, waiting);
+    const found = yield* this.#events.find(eventSearch(query));
     const curves = yield* this.#curves(query);
-    return curves === undefined ? found : { ...found, curves };
+    return { ...found, ...(curves && { curves }), ...(yield* this.#assignment(query)) };
+  }
+
+  *#assignment({
+    assignment: isWanted,
+    group,
+    toMs = Infinity,
+  }: HistoryQuery): Routine<Partial<HistoryFound>> {
+    if (isWanted !== true || group === undefined) return {};
+    const { events, sinceMs } = yield* this.#assignments.find(assignmentSearch(group, toMs));
+    const [assignment] = events;
+    return {
+      ...(assignment && { assignment }),
+      ...(sinceMs !== null && { assignmentsSinceMs: sinceMs }),
+    };
   }
 
   /** Sums the curves from all workers that have partitions. */
-  *#curves({ topic, group, curves: span }: HistoryQuery): Routine<Curves | undefined> {
-    if (span === undefined || (topic === undefined && group === undefined)) return undefined;
-    const about = group === undefined ? { topic: topic ?? "" } : { group };
+  *#curves({ topic, group, total, curves: span }: HistoryQuery): Routine<Curves | undefined> {
+    const about = group !== undefined ? { group } : topic !== undefined ? { topic } : {};
+    if (span === undefined || ((group ?? topic) === undefined && total !== true)) return undefined;
     const { workerCount } = this.#out;
     const asked = Array.from({ length: workerCount }, (_, index) =>
       askEffect(seriesRef(index), "read", { ...about, span }, CURVES_WITHIN_MS),

@@ -1,10 +1,10 @@
-// Searches the history's files from the newest segment back, until it has enough events. Batches
-// that are too old are skipped by their header. A record is parsed only if its bytes contain a
+// Searches the history's files from the newest segment back, until it has enough events. Segments
+// and batches that are too old are skipped. A record is parsed only if its bytes contain a
 // requested name.
 
-import type { HistoryEvent } from "../../../protocol/src/kafka/history-event.ts";
+import type { GroupAssigned, HistoryEvent } from "../../../protocol/src/kafka/history-event.ts";
 import { happenings } from "../../../protocol/src/kafka/history-event.ts";
-import type { HistoryFound, HistoryQuery } from "../../../protocol/src/kafka/history-query.ts";
+import type { HistoryQuery } from "../../../protocol/src/kafka/history-query.ts";
 import {
   batchSizeAt,
   isCrcRight,
@@ -13,67 +13,85 @@ import {
 } from "../../../protocol/src/kafka/record-batch.ts";
 import type { Routine } from "../../runtime/routine.ts";
 import { borrowing, giveWay, tryDisk } from "../../runtime/routine.ts";
-import type { Segment } from "./history-file.ts";
+import type { Segment, StoredEvent } from "./history-file.ts";
 import { eventIn, INFLATED_MAX } from "./history-file.ts";
 
 export const EVENTS_MAX = 10_000;
 /** Records to scan before yielding. Takes less than a millisecond. */
 const RECORDS_AT_ONCE = 500;
 
-export function* findEvents(
-  query: HistoryQuery,
-  growing: readonly Segment[],
-  waiting: readonly HistoryEvent[],
-): Routine<HistoryFound> {
+export type Search<Event> = {
+  readonly fromMs: number;
+  readonly toMs: number;
+  readonly limit: number;
+  /** A matching event contains one of these as a JSON string. Empty if that isn't known. */
+  readonly names: readonly string[];
+  readonly matches: (event: Event) => boolean;
+};
+
+export type Found<Event> = {
+  readonly events: readonly Event[];
+  readonly isCut: boolean;
+  readonly sinceMs: number | null;
+};
+
+export function* findEvents<Event extends StoredEvent>(
+  search: Search<Event>,
+  segments: readonly Segment[],
+  waiting: readonly Event[],
+): Routine<Found<Event>> {
   // Copy the sizes, or pending events that are written during the search would appear twice.
-  const segments = growing.map((segment) => ({ ...segment }));
-  const limit = Math.min(query.limit ?? EVENTS_MAX, EVENTS_MAX);
-  const found = waiting.filter((event) => matches(query, event));
-  const sinceMs = yield* firstEventMs(segments, waiting);
-  for (const { path, bytes: length } of segments.toReversed()) {
+  const sized = segments.map((segment) => ({ segment, length: segment.bytes }));
+  const { limit, fromMs } = search;
+  const found = waiting.filter((event) => isWanted(search, event));
+  const sinceMs = (yield* firstEventMs(segments[0])) ?? waiting[0]?.atMs ?? null;
+  for (const { segment, length } of sized.toReversed()) {
     if (found.length > limit) break;
-    const read = yield* tryDisk("read", { path, position: 0, length });
+    if ((segment.newestMs ?? Infinity) < fromMs) continue;
+    const read = yield* tryDisk("read", { path: segment.path, position: 0, length });
     // The oldest segment may have been deleted in the meantime.
     if (!read.ok) continue;
-    yield* borrowing(read.value, (bytes) => eventsIn(bytes, query, found));
+    const newestMs = yield* borrowing(read.value, (bytes) => eventsIn(bytes, search, found));
+    if (segment.bytes === length) segment.newestMs = newestMs;
   }
   found.sort((a, b) => a.atMs - b.atMs || (a.offset ?? 0) - (b.offset ?? 0));
   return { events: found.slice(-limit), isCut: found.length > limit, sinceMs };
 }
 
-/** Returns the time of the oldest stored event. */
-function* firstEventMs(
-  segments: readonly Segment[],
-  waiting: readonly HistoryEvent[],
-): Routine<number | null> {
-  const [first] = segments;
-  const ofWaiting = waiting[0]?.atMs ?? null;
-  if (first === undefined) return ofWaiting;
-  const read = yield* tryDisk("read", { path: first.path, position: 0, length: first.bytes });
-  if (!read.ok) return ofWaiting;
-  return yield* borrowing(read.value, function* (bytes) {
-    if (batchSizeAt(bytes, 0) <= 0) return ofWaiting;
+/** Returns the time of a segment's first event. */
+function* firstEventMs(segment: Segment | undefined): Routine<number | undefined> {
+  if (segment === undefined || segment.firstMs !== undefined) return segment?.firstMs;
+  const read = yield* tryDisk("read", { path: segment.path, position: 0, length: segment.bytes });
+  if (!read.ok) return undefined;
+  yield* borrowing(read.value, function* (bytes) {
+    if (batchSizeAt(bytes, 0) <= 0) return;
     const { value: record } = recordsOf(bytes, 0, INFLATED_MAX).next();
-    return record !== undefined && "timestamp" in record ? record.timestamp : ofWaiting;
+    if (record !== undefined && "timestamp" in record) segment.firstMs = record.timestamp;
   });
+  return segment.firstMs;
 }
 
-function* eventsIn(segment: Uint8Array, query: HistoryQuery, found: HistoryEvent[]): Routine<void> {
-  const { fromMs = 0 } = query;
-  const names = [query.topic, query.group]
-    .filter((name) => name !== undefined)
-    .map((name) => Buffer.from(JSON.stringify(name)));
+/** Adds the matching events to `found`. Returns the time of the segment's newest event. */
+function* eventsIn<Event extends StoredEvent>(
+  segment: Uint8Array,
+  search: Search<Event>,
+  found: Event[],
+): Routine<number> {
+  const names = search.names.map((name) => Buffer.from(JSON.stringify(name)));
   let looked = 0;
+  let newestMs = 0;
   for (let at = 0; ;) {
     const size = batchSizeAt(segment, at);
-    if (size <= 0) return;
-    if (maxTimestampOf(segment, at) >= fromMs && isCrcRight(segment, at)) {
+    if (size <= 0) return newestMs;
+    const batchMs = Number(maxTimestampOf(segment, at));
+    newestMs = Math.max(newestMs, batchMs);
+    if (batchMs >= search.fromMs && isCrcRight(segment, at)) {
       for (const { value } of recordsOf(segment, at, INFLATED_MAX)) {
         looked += 1;
         if (value === null) continue;
         if (names.length > 0 && !names.some((name) => contains(value, name))) continue;
-        const event = eventIn(value);
-        if (event !== undefined && matches(query, event)) found.push(event);
+        const event = eventIn(value) as Event | undefined;
+        if (event !== undefined && isWanted(search, event)) found.push(event);
       }
     }
     if (looked >= RECORDS_AT_ONCE) {
@@ -84,20 +102,37 @@ function* eventsIn(segment: Uint8Array, query: HistoryQuery, found: HistoryEvent
   }
 }
 
+function isWanted<Event extends StoredEvent>(search: Search<Event>, event: Event): boolean {
+  return event.atMs >= search.fromMs && event.atMs <= search.toMs && search.matches(event);
+}
+
 function contains(value: Uint8Array, name: Buffer): boolean {
   return Buffer.from(value.buffer, value.byteOffset, value.byteLength).includes(name);
 }
 
-function matches(query: HistoryQuery, event: HistoryEvent): boolean {
+// ------------------------------------------------------------ queries
+
+/** Searches for a group's last assignment at or before `toMs`. */
+export function assignmentSearch(group: string, toMs: number): Search<GroupAssigned> {
+  return { fromMs: 0, toMs, limit: 1, names: [group], matches: (event) => event.group === group };
+}
+
+export function eventSearch(query: HistoryQuery): Search<HistoryEvent> {
   const { fromMs = 0, toMs = Infinity, topic, group, node } = query;
-  if (event.atMs < fromMs || event.atMs > toMs) return false;
+  const kinds = query.kinds && new Set(query.kinds);
   const isAll = topic === undefined && group === undefined && node === undefined;
-  return isAll ? isKnown(event) : concerns(event, query);
+  const names = [topic, group].filter((name) => name !== undefined);
+  return {
+    ...{ fromMs, toMs, limit: Math.min(query.limit ?? EVENTS_MAX, EVENTS_MAX) },
+    names: names.length > 0 ? names : [...(kinds ?? [])].filter((what) => isKnown({ what })),
+    matches: (event) =>
+      kinds?.has(event.what) !== false && (isAll ? isKnown(event) : concerns(event, query)),
+  };
 }
 
 /** Returns false for unknown kinds, and for the mark at the start of each segment. */
-function isKnown({ what }: HistoryEvent): boolean {
-  return Object.hasOwn(happenings, what);
+function isKnown({ what }: { readonly what: unknown }): boolean {
+  return typeof what === "string" && Object.hasOwn(happenings, what);
 }
 
 function concerns(event: HistoryEvent, { topic, group, node }: HistoryQuery): boolean {

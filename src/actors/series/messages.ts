@@ -11,7 +11,7 @@ export function seriesRef(workerIndex: number): ActorRef<SeriesProtocol> {
   return refTo(seriesKind, String(workerIndex));
 }
 
-/** Set either `topic` or `group`. */
+/** Set `topic` or `group`, or neither for the sum of all topics that aren't internal. */
 export type SeriesQuestion = {
   readonly topic?: string;
   readonly group?: string;

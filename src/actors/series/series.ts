@@ -2,6 +2,7 @@
 
 import { spans, STEP_MS, sumOfCurves } from "../../../protocol/src/kafka/curves.ts";
 import type { CurveName, Curves } from "../../../protocol/src/kafka/curves.ts";
+import { isInternalTopic } from "../../metadata/topic-names.ts";
 import type {
   ActorKind,
   Cast,
@@ -29,6 +30,8 @@ import { SeriesTable } from "./table.ts";
 /** Row limits per node, split across its workers. At the limits, the tables take 31 MB. */
 const PARTITIONS_MAX = 10_800;
 const GROUPS_MAX = 1_200;
+/** Key of the row that sums all partitions, even those beyond the limit. */
+const TOTAL = "total";
 const READ_WITHIN_MS = 8_000;
 /** Rows between clock checks. A row takes only a few microseconds. */
 const STEPS_UNSEEN = 64;
@@ -51,7 +54,7 @@ class Series implements Handlers<Self> {
     this.#out = out;
     this.#environment = environment;
     const share = (rows: number): number => Math.ceil(rows / out.workerCount);
-    this.#partitions = new SeriesTable(share(PARTITIONS_MAX), ["last", "sum"]);
+    this.#partitions = new SeriesTable(share(PARTITIONS_MAX) + 1, ["last", "sum"]);
     this.#groups = new SeriesTable(share(GROUPS_MAX), ["last", "sum"]);
     this.#readLater();
   }
@@ -104,6 +107,9 @@ class Series implements Handlers<Self> {
   *#notePartitions({ topics, cells }: PartitionsReading): Generator<undefined, void> {
     const numbers = numbersOf(cells);
     const ends = new Map<string, number>();
+    const total = { bytes: 0, records: 0 };
+    // Reserve the row before the partitions fill the table.
+    if (numbers.length > 0) this.#partitions.note(TOTAL, NaN, NaN);
     for (let row = 0; row < numbers.length; row += PARTITION_CELLS) {
       if (numbers[row + partitionCell.isLeader] !== 1) continue;
       const topic = topics[numbers[row + partitionCell.topic]!]!;
@@ -111,11 +117,16 @@ class Series implements Handlers<Self> {
       const end = numbers[row + partitionCell.logEndOffset]!;
       const before = this.#ends.get(key);
       const records = before === undefined ? NaN : Math.max(end - before, 0);
-      if (this.#partitions.note(key, numbers[row + partitionCell.sizeBytes]!, records)) {
-        ends.set(key, end);
+      const bytes = numbers[row + partitionCell.sizeBytes]!;
+      this.#partitions.note(key, bytes, records);
+      ends.set(key, end);
+      if (!isInternalTopic(topic)) {
+        total.bytes += bytes;
+        total.records += records || 0;
       }
       yield;
     }
+    if (numbers.length > 0) this.#partitions.note(TOTAL, total.bytes, total.records);
     this.#ends = ends;
   }
 
@@ -145,13 +156,16 @@ class Series implements Handlers<Self> {
     const { topic, group } = question;
     const curves =
       group === undefined
-        ? this.#ofTopic(topic ?? "", question)
+        ? this.#ofTopic(topic, question)
         : this.#of(this.#groups, group, ["lag", "read"], question);
     this.#out.reply(replyTo, curves ?? null);
   }
 
-  #ofTopic(topic: string, question: SeriesQuestion): Curves | undefined {
-    const own = [...this.#partitions.keys()].filter((key) => key.endsWith(`/${topic}`));
+  #ofTopic(topic: string | undefined, question: SeriesQuestion): Curves | undefined {
+    const own =
+      topic === undefined
+        ? [TOTAL]
+        : [...this.#partitions.keys()].filter((key) => key.endsWith(`/${topic}`));
     return sumOfCurves(
       own.flatMap((key) => this.#of(this.#partitions, key, ["bytes", "records"], question) ?? []),
     );

@@ -3,7 +3,11 @@
 
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import type { HistoryEvent, RebalanceOver } from "../../../protocol/src/kafka/history-event.ts";
+import type {
+  GroupAssigned,
+  HistoryEvent,
+  RebalanceOver,
+} from "../../../protocol/src/kafka/history-event.ts";
 import { GroupStage as ConsumerStage, Member } from "./consumer/stage.ts";
 import { GroupStage } from "./stage.ts";
 
@@ -12,6 +16,11 @@ const lastOf = (stage: GroupStage): RebalanceOver => {
   assert.equal(last.what, "shared");
   return last as RebalanceOver;
 };
+
+const assignmentsOf = ({ harness }: GroupStage | ConsumerStage) =>
+  harness.heard.flatMap(({ message, args }) =>
+    message === "assigned" ? (args as GroupAssigned) : [],
+  );
 
 const slow = { sessionTimeoutMs: 60_000 };
 
@@ -91,4 +100,40 @@ test("a consumer group's rebalance finishes when the last member reaches its tar
   assert.ok(over.what === "shared");
   assert.deepEqual([over.members, over.tookMs, over.generation], [2, 3_000, 3]);
   assert.equal(over.last[0]?.member, "b");
+});
+
+test("records a consumer group's assignment once every member has reached it", () => {
+  const stage = new ConsumerStage({ topics: { t: 4 } });
+  const [a, b] = ["a", "b"].map((id) => new Member(stage, id, { subscribedTopicNames: ["t"] }));
+  a!.join();
+  b!.join();
+  stage.advance(2_000);
+  for (const member of [a!, a!, b!]) member.beat();
+  const recorded = assignmentsOf(stage).map(({ members }) =>
+    members!.map(({ member, topics }) => `${member} ${topics[0]!.topic}:${topics[0]!.partitions}`),
+  );
+  assert.deepEqual(recorded, [["a t:0-3"], ["a t:0-1", "b t:2-3"]]);
+});
+
+test("records a classic group's members even if their assignment can't be parsed", () => {
+  const stage = new GroupStage();
+  const [only] = stage.stable(1);
+  const [{ members, generation }] = assignmentsOf(stage) as [GroupAssigned];
+  assert.equal(generation, only!.generationId);
+  assert.deepEqual(
+    members!.map(({ member, topics }) => [member, topics]),
+    [[only!.memberId, []]],
+  );
+});
+
+test("marks an assignment that is too large to record", () => {
+  const longNames = new GroupStage();
+  longNames.stable(2, { clientId: "x".repeat(20_000) });
+  assert.deepEqual(
+    assignmentsOf(longNames).map(({ members }) => members?.length),
+    [1, undefined],
+  );
+  const manyPartitions = new ConsumerStage({ topics: { t: 20_001 } });
+  new Member(manyPartitions, "a", { subscribedTopicNames: ["t"] }).join();
+  assert.equal(assignmentsOf(manyPartitions)[0]!.members, null);
 });

@@ -4,7 +4,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { History, historyActor } from "../../../src/actors/history/history.ts";
 import { historyRef } from "../../../src/actors/history/messages.ts";
-import type { HistoryEvent } from "../../../protocol/src/kafka/history-event.ts";
+import type { GroupAssigned, HistoryEvent } from "../../../protocol/src/kafka/history-event.ts";
 import type { HistoryQuery } from "../../../protocol/src/kafka/history-query.ts";
 import type { Disk } from "../../../src/runtime/ports.ts";
 import { memoryDisk } from "../../../src/storage/memory-disk.ts";
@@ -32,6 +32,12 @@ class Stage {
 
   note(...events: readonly HistoryEvent[]): void {
     this.harness.tell(historyRef(), "noted", { events });
+  }
+
+  assign(group: string, atMs: number, client = "app"): void {
+    const members = [{ member: "m", client, host: "", instance: null, topics: [] }];
+    const assignment: GroupAssigned = { what: "assigned", group, generation: atMs, atMs, members };
+    this.harness.tell(historyRef(), "assigned", assignment);
   }
 
   write(): void {
@@ -206,4 +212,62 @@ test("returns an event once if it's written during a search", () => {
     asked.value.events.map(({ atMs }) => atMs),
     [10, 20],
   );
+});
+
+test("filters by kind", () => {
+  const stage = new Stage(memoryDisk());
+  stage.note(led(10, 1, "node"), { what: "node", node: 1, is: "away", atMs: 20 });
+  stage.write();
+  assert.deepEqual(stage.times({ kinds: ["node"] }), [20]);
+  assert.deepEqual(stage.times({ kinds: ["partitions", "setting"], node: 1 }), [10]);
+});
+
+test("reads no file again when polled for newer events, and still finds them", () => {
+  const disk = memoryDisk();
+  const before = new Stage(disk);
+  before.note(led(10, 1));
+  before.write();
+  const stage = new Stage(disk);
+  assert.deepEqual(stage.times({ fromMs: 11 }), []);
+  const requests = stage.harness.disk.requests.length;
+  assert.deepEqual(stage.find({ fromMs: 11 }), { events: [], isCut: false, sinceMs: 10 });
+  assert.equal(stage.harness.disk.requests.length, requests);
+  stage.note(led(30, 2), led(5, 3, "orders", 31));
+  stage.write();
+  assert.deepEqual(stage.times({ fromMs: 11 }), [30]);
+});
+
+test("returns a group's last assignment only on request, also after a restart", () => {
+  const disk = memoryDisk();
+  const before = new Stage(disk);
+  for (const [group, atMs] of [
+    ["a", 10],
+    ["a", 20],
+    ["b", 25],
+    ["a", 30],
+  ] as const)
+    before.assign(group, atMs);
+  before.write();
+  for (const stage of [before, new Stage(disk)]) {
+    const at = (toMs: number) => stage.find({ group: "a", toMs, assignment: true });
+    assert.deepEqual(
+      [9, 29, 99].map((toMs) => at(toMs).assignment?.atMs),
+      [undefined, 20, 30],
+    );
+    assert.equal(at(9).assignmentsSinceMs, 10);
+    assert.deepEqual(stage.find({ group: "a" }), { events: [], isCut: false, sinceMs: null });
+  }
+});
+
+test("drops old assignments at their own size limit, and keeps the other events", () => {
+  const stage = new Stage(memoryDisk(), { bytesMax: 40_000, segmentBytesMax: 2_000 });
+  stage.note(led(1, 1));
+  for (let at = 2; at <= 400; at++) {
+    stage.assign("huge", at, `${Math.sin(at)}${Math.cos(at)}`);
+    stage.write();
+  }
+  const { assignment, assignmentsSinceMs } = stage.find({ group: "huge", assignment: true });
+  assert.equal(assignment?.atMs, 400);
+  assert.ok(assignmentsSinceMs! > 340, `${assignmentsSinceMs}`);
+  assert.deepEqual(stage.times(), [1]);
 });

@@ -59,6 +59,7 @@ test("records sizes, rates and lag by topic and by group", () => {
     records: [null, 10, 10],
   });
   assert.deepEqual(read({ topic: "other" }), { bytes: [7, 7, 7], records: [null, 5, 5] });
+  assert.deepEqual(read({}), { bytes: [2_007, 2_007, 2_007], records: [0, 15, 15] });
   assert.deepEqual(read({ group: "billing" }), { lag: [1, 2, 3], read: [null, 10, 10] });
   assert.deepEqual(read({ group: "nobody" }), {});
 });

@@ -1,6 +1,7 @@
 // Validates the admin client's arguments before anything is sent. Otherwise a misspelled option
 // would be ignored, and the call would change the cluster in an unintended way.
 
+import { happenings } from "../../../../protocol/src/kafka/history-event.ts";
 import type { Rule, Rules } from "../api/given-options.ts";
 import {
   aFlag,
@@ -157,6 +158,9 @@ const rules = {
     node: aWhole,
     limit: aWhole,
     curves: oneOf("hour", "day"),
+    kinds: listOf(oneOf(...Object.keys(happenings))),
+    total: aFlag,
+    assignment: aFlag,
   },
   describeTopics: { topics: texts },
   fetchGroupOffsets: { groupIds: needed(texts) },

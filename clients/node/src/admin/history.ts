@@ -9,6 +9,7 @@ import {
   DescribeClusterResponse,
 } from "../../../../protocol/src/kafka/messages/60-describe-cluster.ts";
 import { ClientError } from "../client-error.ts";
+import { isNotServed } from "./answers.ts";
 import type { AdminRequests } from "./requests.ts";
 
 const api = { request: DescribeClusterRequest, response: DescribeClusterResponse };
@@ -33,17 +34,30 @@ export async function findHistory(
   const replies = [...answers.values()].filter(
     (answer): answer is HistoryFound => answer !== null && !(answer instanceof ClientError),
   );
-  if (replies.length === 0) return null;
+  if (replies.length === 0) {
+    // A cluster that doesn't respond may well keep a history.
+    const failure = [...answers.values()].find((answer) => answer instanceof ClientError);
+    if (failure === undefined || isNotServed(failure) || [...answers.values()].includes(null))
+      return null;
+    throw failure;
+  }
   const events = new Map<string, HistoryEvent>();
   for (const event of replies.flatMap((found) => found.events)) {
-    events.set(JSON.stringify(event), event);
+    // Nodes of earlier releases ignore `kinds`.
+    if (query.kinds?.includes(event.what) !== false) events.set(JSON.stringify(event), event);
   }
   const limit = query.limit ?? Infinity;
   const sorted = [...events.values()].sort((a, b) => a.atMs - b.atMs);
   const known = replies.flatMap(({ sinceMs }) => sinceMs ?? []);
   const curves = sumOfCurves(replies.flatMap((found) => found.curves ?? []));
+  const [assignment] = replies
+    .flatMap((found) => found.assignment ?? [])
+    .sort((a, b) => b.atMs - a.atMs);
+  const assignedSince = replies.flatMap(({ assignmentsSinceMs }) => assignmentsSinceMs ?? []);
   return {
     ...(curves !== undefined && { curves }),
+    ...(assignment !== undefined && { assignment }),
+    ...(assignedSince.length > 0 && { assignmentsSinceMs: Math.min(...assignedSince) }),
     events: sorted.slice(-limit),
     isCut: sorted.length > limit || replies.some(({ isCut }) => isCut),
     sinceMs: known.length === 0 ? null : Math.min(...known),

@@ -1,7 +1,12 @@
 // Handlers for the cluster as a whole: DescribeCluster, UpdateFeatures and UnregisterBroker.
 
 import { ErrorCode } from "../../../../protocol/src/kafka/error-codes.ts";
-import type { HistoryEvent, SettingChanged } from "../../../../protocol/src/kafka/history-event.ts";
+import type {
+  GroupAssigned,
+  HistoryEvent,
+  SettingChanged,
+} from "../../../../protocol/src/kafka/history-event.ts";
+import type { HistoryQuery } from "../../../../protocol/src/kafka/history-query.ts";
 import { historyQueryIn } from "../../../../protocol/src/kafka/history-query.ts";
 import {
   UpdateFeaturesRequest,
@@ -93,12 +98,9 @@ function* askHistory(context: RequestContext, question: Uint8Array): Routine<Uin
   if (query === undefined) return null;
   const answer = yield* ask(historyRef(), "find", query, context.config.requestTimeoutMs);
   if (!answer.ok) return null;
-  const { events, curves, ...rest } = answer.value;
+  const { events, curves, assignment, ...rest } = answer.value;
   const { authorizer } = context.services;
-  const maySeeCurves =
-    query.group === undefined
-      ? authorizer.allows(context, "DESCRIBE", { type: "TOPIC", name: query.topic ?? "" })
-      : authorizer.allows(context, "DESCRIBE", { type: "GROUP", name: query.group });
+  const maySeeSubject = authorizer.allows(context, "DESCRIBE", subjectOf(query));
   const maySeePrincipals = authorizer.allows(context, "DESCRIBE", theCluster);
   const seen = events.flatMap((event) => {
     if (!maySee(context, event)) return [];
@@ -106,7 +108,30 @@ function* askHistory(context: RequestContext, question: Uint8Array): Routine<Uin
     const { by: _, ...others } = event;
     return withVisibleTopics(context, others as HistoryEvent);
   });
-  return utf8.encode(JSON.stringify({ events: seen, ...rest, ...(maySeeCurves && { curves }) }));
+  const details = maySeeSubject && {
+    curves,
+    assignment: assignment && visibleAssignment(context, assignment),
+  };
+  return utf8.encode(JSON.stringify({ events: seen, ...rest, ...details }));
+}
+
+/** Returns the resource that a query's time series and assignment belong to. */
+function subjectOf({ topic, group }: HistoryQuery): Resource {
+  if (group !== undefined) return { type: "GROUP", name: group };
+  return topic === undefined ? theCluster : { type: "TOPIC", name: topic };
+}
+
+function visibleAssignment(context: RequestContext, assignment: GroupAssigned): GroupAssigned {
+  const { authorizer } = context.services;
+  let hidesTopics = false;
+  const members = assignment.members?.map((member) => {
+    const topics = member.topics.filter(({ topic: name }) =>
+      authorizer.allows(context, "DESCRIBE", { type: "TOPIC", name }),
+    );
+    hidesTopics ||= topics.length < member.topics.length;
+    return { ...member, topics };
+  });
+  return { ...assignment, members: members ?? null, hidesTopics };
 }
 
 function maySee(context: RequestContext, event: HistoryEvent): boolean {
