@@ -28,6 +28,10 @@ export class Catalog {
   readonly sizes: Facts<TopicSizes>;
   readonly groups: Facts<ListedGroup>;
   readonly lags: Facts<GroupLag>;
+  /** SCRAM mechanisms by user. */
+  readonly users: Facts<readonly string[]>;
+  /** State by transactional id. */
+  readonly transactions: Facts<string>;
   readonly #admin: KafkaAdmin;
   #reachable = { checkedMs: -Infinity, check: Promise.resolve<unknown>(null) };
   #isClosed = false;
@@ -61,6 +65,9 @@ export class Catalog {
       weightOf: ({ partitions }) => GROUP_WEIGHT + partitions,
       restMs: 2,
     });
+    const names = { weightOf: () => 1, restMs: 2 };
+    this.users = this.#facts({ ...names, load: () => loadUsers(admin) });
+    this.transactions = this.#facts({ ...names, load: () => loadTransactions(admin) });
   }
 
   /** Call this after creating, deleting, growing, trimming or moving a topic. */
@@ -79,7 +86,8 @@ export class Catalog {
   }
 
   get #kinds() {
-    return [this.topics, this.offsets, this.sizes, this.groups, this.lags];
+    const { topics, offsets, sizes, groups, lags, users, transactions } = this;
+    return [topics, offsets, sizes, groups, lags, users, transactions];
   }
 
   #facts<Value>(source: Omit<Source<Value>, "checkReachable">): Facts<Value> {
@@ -147,4 +155,18 @@ function* slicesOf<T>(items: readonly T[], weightOf: (item: T) => number): Gener
     yield items.slice(start, at + 1);
     [start, weight] = [at + 1, 0];
   }
+}
+
+async function loadUsers(admin: KafkaAdmin): Promise<Loaded<readonly string[]>> {
+  const users = await admin.describeScramUsers();
+  const values = new Map(
+    users.map(({ user, credentials }) => [user, credentials.map(({ mechanism }) => mechanism)]),
+  );
+  return { values, error: null };
+}
+
+async function loadTransactions(admin: KafkaAdmin): Promise<Loaded<string>> {
+  const { transactions, errors } = await admin.listTransactions();
+  const [error = null] = errors.values();
+  return { values: new Map(transactions.map((each) => [each.transactionalId, each.state])), error };
 }

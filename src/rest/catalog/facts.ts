@@ -36,7 +36,7 @@ export type Source<Value> = {
   /** Called before cached values are served. Rejects if the cluster is unreachable. */
   checkReachable(): Promise<void>;
   /** The facts that supply the keys. */
-  readonly base?: { readonly isLarge: boolean };
+  readonly base?: Pick<Facts<unknown>, "isLarge" | "known" | "all">;
 };
 
 /** Facts up to this weight aren't served from the cache. */
@@ -46,6 +46,7 @@ const RESTS_MAX = 4;
 /** Longest wait for figures that a list can do without, on a small and on a large cluster. */
 const SMALL_WAIT_MS = 3_000;
 const LARGE_WAIT_MS = 100;
+const SORTED_WAIT_MS = 20_000;
 const PAGE_KEYS_MAX = 500;
 const PAGE_REST_MS = 8;
 const PAGE_REST_MS_MIN = 1_000;
@@ -88,6 +89,10 @@ export class Facts<Value> {
     return { values: this.#values, asOfMs: this.#asOfMs, error: this.#error };
   }
 
+  get(key: string): Value | undefined {
+    return this.#values.get(key);
+  }
+
   /** Returns all values, and waits for them if necessary. Rejects if they can't be loaded. */
   async all(): Promise<Known<Value>> {
     if (this.#isDenied) throw this.#error!;
@@ -100,9 +105,15 @@ export class Facts<Value> {
     return this.known;
   }
 
-  /** Like `all`, for figures that a list can do without: doesn't wait long, and doesn't reject. */
-  async soon(): Promise<Known<Value>> {
-    if (this.isLarge || this.#source.base?.isLarge === true) this.#reloadLater();
+  /**
+   * Like `all`, for figures that a list can do without: doesn't reject, and doesn't wait long. A
+   * list that is sorted or filtered by the figures sets `waits`.
+   */
+  async soon({ waits = false } = {}): Promise<Known<Value>> {
+    const { base } = this.#source;
+    if (base?.known.asOfMs === null) await within(SMALL_WAIT_MS, base.all());
+    if (waits) await within(SORTED_WAIT_MS, this.all());
+    else if (this.isLarge || base?.isLarge === true) this.#reloadLater();
     else await within(SMALL_WAIT_MS, this.all());
     return this.known;
   }
@@ -185,8 +196,9 @@ export class Facts<Value> {
   async #refresh(keys: readonly string[]): Promise<void> {
     if (keys.length === 0) return;
     const startMs = monotonicMs();
-    const { values } = await this.#source.load(keys);
+    const { values, error } = await this.#source.load(keys);
     for (const key of keys) {
+      if (error !== null && !values.has(key)) continue;
       if (startMs < (this.#refreshedMs.get(key) ?? this.#loadedMs)) continue;
       copy(key, values, this.#values);
       this.#refreshedMs.set(key, startMs);
@@ -201,7 +213,9 @@ export class Facts<Value> {
   }
 }
 
-export function isDenial(error: unknown): error is ClientError {
+type Denial = `${string}_AUTHORIZATION_FAILED`;
+
+export function isDenial(error: unknown): error is ClientError & { readonly code: Denial } {
   return error instanceof ClientError && error.code.endsWith("_AUTHORIZATION_FAILED");
 }
 

@@ -1,6 +1,11 @@
 // Loads the state and the lag of many groups with a few requests.
 
-import type { GroupProgress, KafkaAdmin, ListedGroup } from "../../../clients/node/src/index.ts";
+import type {
+  DescribedGroup,
+  GroupProgress,
+  KafkaAdmin,
+  ListedGroup,
+} from "../../../clients/node/src/index.ts";
 import type { Loaded } from "./facts.ts";
 import { isDenial } from "./facts.ts";
 
@@ -24,32 +29,17 @@ export async function loadGroups(
     const [error = null] = errors.values();
     return { values: new Map(groups.map((group) => [group.groupId, group])), error };
   }
-  const { groups } = await admin.describeGroups(ids).catch(orIfDenied({ groups: [] }));
-  const values = new Map<string, ListedGroup>();
-  for (const { groupId, type, state, protocolType, coordinator, error } of groups) {
-    if (error === null) values.set(groupId, { groupId, type, state, protocolType, coordinator });
-  }
-  return { values, error: null };
+  const described = admin.describeGroups(ids).then(({ groups }) => groups);
+  return await loadedOf(described, ({ groupId, type, state, protocolType, coordinator }) => {
+    return { groupId, type, state, protocolType, coordinator };
+  });
 }
 
-/** DESCRIBE on the cluster lists all groups, so a listed group can still be denied. */
-export async function loadLags(
+export function loadLags(
   admin: KafkaAdmin,
   groups: readonly ListedGroup[],
 ): Promise<Loaded<GroupLag>> {
-  const values = new Map<string, GroupLag>();
-  let found: readonly GroupProgress[];
-  try {
-    found = await admin.describeGroupProgress(groups.map(({ groupId }) => groupId));
-  } catch (error) {
-    if (isDenial(error)) return { values, error };
-    throw error;
-  }
-  for (const group of found) {
-    if (group.type !== "unknown" && group.state !== "") values.set(group.groupId, lagOf(group));
-  }
-  const failed = found.find(({ error }) => error !== null && error.code !== "GROUP_ID_NOT_FOUND");
-  return { values, error: failed?.error ?? null };
+  return loadedOf(admin.describeGroupProgress(groups.map(({ groupId }) => groupId)), lagOf);
 }
 
 export function lagOf({ state, members, partitions, lag }: GroupProgress): GroupLag {
@@ -62,9 +52,22 @@ export function lagOf({ state, members, partitions, lag }: GroupProgress): Group
   return { state, members: members.length, partitions: partitions.length, lag, topics };
 }
 
-function orIfDenied<T>(instead: T): (error: unknown) => T {
-  return (error) => {
-    if (isDenial(error)) return instead;
+/** DESCRIBE on the cluster lists all groups, so a listed group can still be denied. */
+async function loadedOf<Group extends DescribedGroup, Value>(
+  described: Promise<readonly Group[]>,
+  valueOf: (group: Group) => Value,
+): Promise<Loaded<Value>> {
+  const values = new Map<string, Value>();
+  let groups: readonly Group[];
+  try {
+    groups = await described;
+  } catch (error) {
+    if (isDenial(error)) return { values, error };
     throw error;
-  };
+  }
+  for (const group of groups) {
+    if (group.state !== "" && group.state !== "Dead") values.set(group.groupId, valueOf(group));
+  }
+  const failed = groups.find(({ error }) => error !== null && error.code !== "GROUP_ID_NOT_FOUND");
+  return { values, error: failed?.error ?? null };
 }

@@ -6,6 +6,7 @@ import { sessionRoutes } from "./session/index.ts";
 import { recordRoutes } from "./records/index.ts";
 import { topicRoutes } from "./topics/index.ts";
 import { groupRoutes } from "./groups/index.ts";
+import { searchRoutes } from "./search/index.ts";
 import { historyRoutes } from "./history/index.ts";
 import { operationRoutes } from "./operations/index.ts";
 import { accessRoutes } from "./access/index.ts";
@@ -16,6 +17,7 @@ export const routes: readonly Route[] = [
   ...recordRoutes,
   ...topicRoutes,
   ...groupRoutes,
+  ...searchRoutes,
   ...historyRoutes,
   ...operationRoutes,
   ...accessRoutes,

@@ -165,6 +165,7 @@ const rules = {
   describeTopics: { topics: texts },
   fetchGroupOffsets: { groupIds: needed(texts) },
   describeGroupProgress: { groupIds: needed(texts) },
+  setGroupOffsets: { groupId: name, offsets: list({ ...place, offset: needed(anOffset) }) },
   deleteOffsets: { groupId: name, partitions: list(place) },
   describeShareOffsets: { groupId: name },
   setShareOffsets: { groupId: name, offsets: list({ ...place, offset: needed(anOffset) }) },

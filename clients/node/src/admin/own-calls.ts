@@ -24,7 +24,7 @@ import { describeConfigs, listConfigResources } from "./configs.ts";
 import type { GroupProgress } from "./group-progress.ts";
 import { describeProgress } from "./group-progress.ts";
 import type { GroupOffsets } from "./group-offsets.ts";
-import { deleteGroupOffsets, fetchGroupOffsets } from "./group-offsets.ts";
+import { deleteGroupOffsets, fetchGroupOffsets, setGroupOffsets } from "./group-offsets.ts";
 import type { ListedGroups } from "./groups.ts";
 import { listGroups } from "./groups.ts";
 import type { HangingTransaction } from "./hanging-transactions.ts";
@@ -285,6 +285,15 @@ export class OwnAdminCalls {
   async describeGroupProgress(groupIds: readonly string[]): Promise<readonly GroupProgress[]> {
     checkArguments("describeGroupProgress", { groupIds });
     return await describeProgress(await this.requests(), groupIds);
+  }
+
+  /** Like `setOffsets`, for partitions of several topics. The group must have no members. */
+  async setGroupOffsets(
+    groupId: string,
+    offsets: readonly (TopicPartition & { readonly offset: number })[],
+  ): Promise<void> {
+    checkArguments("setGroupOffsets", { groupId, offsets });
+    acceptAll(await setGroupOffsets(await this.requests(), groupId, offsets));
   }
 
   /** Deletes a group's committed offsets for these partitions. */

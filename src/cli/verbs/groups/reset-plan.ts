@@ -1,9 +1,11 @@
-// Computes new offsets for a group. Supports every reset option of kafka-consumer-groups.sh.
+// Turns every reset option of kafka-consumer-groups.sh into new offsets for a group.
 
 import type { GroupOffsets } from "../../../../clients/node/src/admin/group-offsets.ts";
+import type { WantedOffset } from "../../../../clients/node/src/admin/offsets.ts";
 import { listOffsets } from "../../../../clients/node/src/admin/offsets.ts";
 import type { AdminRequests, TopicPartition } from "../../../../clients/node/src/admin/requests.ts";
 import { wallMs } from "../../../../protocol/src/base/timers.ts";
+import * as plans from "../../../reports/reset-plan.ts";
 import { CommandError, usageError } from "../../frame/errors.ts";
 import type { Args } from "../../frame/given.ts";
 import { integerOf } from "../../frame/given.ts";
@@ -33,11 +35,7 @@ export const resetOptions = {
   },
 } as const satisfies Options;
 
-type ResetTarget =
-  | { readonly at: "earliest" | "latest" | number }
-  | { readonly offset: number }
-  | { readonly shift: number }
-  | { readonly file: string };
+type ResetTarget = plans.ResetTarget | { readonly file: string };
 
 export function resetTargetOf(args: Pick<Args, "called" | "has" | "text">): ResetTarget {
   const names = Object.keys(resetOptions) as (keyof typeof resetOptions)[];
@@ -67,65 +65,37 @@ export function resetTargetOf(args: Pick<Args, "called" | "has" | "text">): Rese
   }
 }
 
-export type PlannedOffset = TopicPartition & {
-  readonly group: string;
-  /** Null if nothing is committed. */
-  readonly before: number | null;
-  readonly offset: number;
-  readonly end: number;
-};
+export type PlannedOffset = plans.PlannedOffset & { readonly group: string };
 
-/** Like Kafka's tool, clamps each offset to the partition's range. */
 export async function planReset(
   requests: AdminRequests,
-  target: Exclude<ResetTarget, { readonly file: string }>,
+  target: plans.ResetTarget,
   stored: GroupOffsets,
   partitions: readonly TopicPartition[],
 ): Promise<PlannedOffset[]> {
-  const committed = new Map(
-    stored.offsets.map((each) => [`${each.topic} ${each.partition}`, each.offset]),
-  );
-  const bounds = await boundsOf(requests, partitions);
-  const times = "at" in target ? await listOffsets(requests, at(partitions, target.at)) : [];
-  return partitions.map((each, i) => {
-    const before = committed.get(`${each.topic} ${each.partition}`) ?? null;
-    const { begin, end } = bounds[i]!;
-    const wanted = (): number => {
-      if ("offset" in target) return target.offset;
-      if ("at" in target) return times[i]!.offset < 0 ? end : times[i]!.offset;
-      if (before !== null) return before + target.shift;
-      if (target.shift === 0) return end;
-      throw new CommandError(
-        `${stored.groupId} has no committed offset to shift for ${each.topic}-${each.partition}; use --to-earliest, --to-latest or --to-offset`,
-      );
-    };
-    const offset = Math.min(Math.max(wanted(), begin), end);
-    return { group: stored.groupId, ...each, before, offset, end };
-  });
+  const plan = await plans.planReset(lookupOf(requests), target, partitions, stored).catch(advise);
+  return plan.map((each) => ({ group: stored.groupId, ...each }));
 }
 
-function at(partitions: readonly TopicPartition[], when: "earliest" | "latest" | number) {
-  return partitions.map(({ topic, partition }) => ({ topic, partition, at: when }));
-}
-
-export async function boundsOf(
+export function boundsOf(
   requests: AdminRequests,
   partitions: readonly TopicPartition[],
-): Promise<{ readonly begin: number; readonly end: number }[]> {
-  const [begins, ends] = await Promise.all([
-    listOffsets(requests, at(partitions, "earliest")),
-    listOffsets(requests, at(partitions, "latest")),
-  ]);
-  return partitions.map(({ topic, partition }, i) => {
-    const error = begins[i]!.error ?? ends[i]!.error;
-    if (error?.code === "LEADER_NOT_AVAILABLE") {
-      throw new CommandError(
-        `${topic}-${partition} has no leader or doesn't exist; run 'gofka topics describe' to check`,
-      );
-    }
-    if (error !== null) throw error;
-    return { begin: begins[i]!.offset, end: ends[i]!.offset };
-  });
+): Promise<plans.Bounds[]> {
+  return plans.boundsOf(lookupOf(requests), partitions).catch(advise);
+}
+
+function lookupOf(requests: AdminRequests) {
+  return { listOffsets: (wanted: readonly WantedOffset[]) => listOffsets(requests, wanted) };
+}
+
+const advice = {
+  "no leader": "run 'gofka topics describe' to check",
+  "nothing to shift": "use --to-earliest, --to-latest or --to-offset",
+};
+
+function advise(error: unknown): never {
+  if (!(error instanceof plans.PlanError)) throw error;
+  throw new CommandError(`${error.message}; ${advice[error.reason]}`);
 }
 
 export type FileOffset = TopicPartition & { readonly group: string; readonly offset: number };

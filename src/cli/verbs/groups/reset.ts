@@ -8,6 +8,7 @@ import {
 } from "../../../../clients/node/src/admin/group-offsets.ts";
 import type { AdminRequests, TopicPartition } from "../../../../clients/node/src/admin/requests.ts";
 import { describeTopics } from "../../../../clients/node/src/admin/topics.ts";
+import { clamped } from "../../../reports/reset-plan.ts";
 import { errorField, showChanges } from "../../frame/call.ts";
 import { CommandError, usageError } from "../../frame/errors.ts";
 import { textOfRows } from "../../frame/output.ts";
@@ -185,11 +186,7 @@ export async function planFromFile(
     ),
   );
   return offsets.map(({ group, topic, partition, offset }, at) => {
-    const { begin, end } = bounds[at]!;
     const before = committed.get(`${group} ${topic} ${partition}`) ?? null;
-    return {
-      ...{ group, topic, partition, before, end },
-      offset: Math.min(Math.max(offset, begin), end),
-    };
+    return { group, topic, partition, before, ...bounds[at]!, ...clamped(offset, bounds[at]!) };
   });
 }
