@@ -36,10 +36,13 @@ const statuses: readonly (readonly [code: RegExp, status: number, errorCode?: nu
   [/^UNKNOWN_TOPIC_/, 404, 40403],
   [/_NOT_FOUND$/, 404],
   [/^(?:MESSAGE|RECORD_LIST)_TOO_LARGE$/, 413],
-  [/^THROTTLING_QUOTA_EXCEEDED$/, 429],
+  [/^(?:THROTTLING_QUOTA_EXCEEDED|BUFFER_FULL)$/, 429],
+  [/^COORDINATOR_LOAD_|^NETWORK_|^UNABLE_TO_|CERT(?:_|$)/, 503, 50003],
   [/^(?:NON_EMPTY_GROUP|GROUP_SUBSCRIBED_TO_TOPIC|UNKNOWN_MEMBER_ID|\w+_IN_PROGRESS)$/, 409],
   [/_NOT_AVAILABLE$|^NOT_(?:LEADER|COORDINATOR|CONTROLLER|ENOUGH)|TIMED_OUT$|STORAGE/, 503, 50003],
   [/^UNKNOWN_SERVER_ERROR$/, 502],
+  // The broker doesn't support the request.
+  [/^refused$/, 501],
   // Kafka's error names have an underscore. The other codes are network failures and timeouts.
   [/^(?!ERR_|EAI_)[A-Z]+_/, 400, 40002],
   [/^/, 503, 50003],
@@ -55,4 +58,12 @@ export function apiErrorOf(error: unknown): ApiError | undefined {
   // Fastify's errors for malformed requests have a status.
   const { statusCode = 500, message } = error as Error & { statusCode?: number };
   return statusCode < 500 ? new ApiError(statusCode, message) : undefined;
+}
+
+/** Returns the error for a request that no route matches. */
+export function noSuchRoute(method: string, path: string): ApiError {
+  if (!/^\/consumers(?:\/|$)/.test(path))
+    return new ApiError(404, `no such route: ${method} ${path}`);
+  const route = "GET /v3/clusters/{cluster_id}/topics/{topic_name}/records";
+  return new ApiError(404, `consumer instances aren't supported; read without one: ${route}`);
 }

@@ -13,6 +13,7 @@ export type Operation = {
   readonly operationId: string;
   readonly tags: readonly string[];
   readonly summary: string;
+  readonly description?: string;
   readonly parameters: readonly {
     readonly name: string;
     readonly in: "path" | "query";
@@ -27,21 +28,53 @@ export type Operation = {
 
 export type OpenApiDocument = {
   readonly openapi: "3.1.0";
-  readonly info: { readonly title: string; readonly version: string };
+  readonly info: { readonly title: string; readonly version: string; readonly description: string };
+  readonly servers: readonly { readonly url: string }[];
+  readonly security: readonly Readonly<Record<string, readonly []>>[];
+  readonly tags: readonly { readonly name: string }[];
   readonly paths: Readonly<Record<string, Readonly<Record<string, Operation>>>>;
-  readonly components: { readonly schemas: Readonly<Record<string, Schema>> };
+  readonly components: Readonly<
+    Record<"schemas" | "securitySchemes", Readonly<Record<string, Schema>>>
+  >;
 };
 
 const json = ["application/json"];
 
-export function openApiDocument(routes: readonly Route[]): OpenApiDocument {
+const info = {
+  title: "Gofka REST API",
+  version: "3",
+  description:
+    "Confluent's REST Proxy v3, and more routes in its style. Each request acts for its caller.",
+};
+
+const securitySchemes = {
+  basic: { type: "http", scheme: "basic", description: "A SCRAM or PLAIN user." },
+  bearer: { type: "http", scheme: "bearer", description: "An OAuth token." },
+  certificate: { type: "mutualTLS", description: "A client certificate." },
+  session: {
+    type: "apiKey",
+    in: "cookie",
+    name: "gofka_session",
+    description: "The console's session. The cookie's name ends in `_` and the port.",
+  },
+};
+
+export function openApiDocument(routes: readonly Route[], url = "/"): OpenApiDocument {
   const components = new Components();
   const paths: Record<string, Record<string, Operation>> = {};
   for (const route of routes) {
     (paths[route.path] ??= {})[route.method.toLowerCase()] = operationOf(route, components);
   }
-  const info = { title: "Gofka REST API", version: "3" };
-  return { openapi: "3.1.0", info, paths, components: { schemas: components.schemas } };
+  return {
+    openapi: "3.1.0",
+    info,
+    servers: [{ url }],
+    // The empty entry stands for a cluster without logins.
+    security: [{}, ...Object.keys(securitySchemes).map((name) => ({ [name]: [] as const }))],
+    tags: [...new Set(routes.map(({ tag }) => tag))].map((name) => ({ name })),
+    paths,
+    components: { schemas: components.schemas, securitySchemes },
+  };
 }
 
 function operationOf(route: Route, components: Components): Operation {
@@ -54,19 +87,21 @@ function operationOf(route: Route, components: Components): Operation {
       required: !Type.IsOptional(schema),
       schema: components.refer(schema),
     }));
-  const { body, streamedBody = json, response, streamedResponse = json } = route;
-  const status = statusOf(route);
+  const { body, streamedBody = json, response, streamedResponse, description, otherStatus } = route;
+  const success = {
+    description: "Success",
+    ...((response ?? streamedResponse) && { content: content(streamedResponse ?? json, response) }),
+  };
   return {
     operationId: route.id,
     tags: [route.tag],
     summary: route.summary,
+    ...(description !== undefined && { description }),
     parameters: [...parameters("path", route.params), ...parameters("query", route.query)],
     ...(body && { requestBody: { required: true, content: content(streamedBody, body) } }),
     responses: {
-      [status]: {
-        description: "Success",
-        ...(status !== 204 && { content: content(streamedResponse, response) }),
-      },
+      [statusOf(route)]: success,
+      ...(otherStatus !== undefined && { [otherStatus]: success }),
       default: { description: "Error", content: content(json, ErrorBody) },
     },
   };

@@ -15,6 +15,11 @@ export const Name = Type.String({ minLength: 1, maxLength: 8_191 });
 
 export const nullable = <T extends TSchema>(schema: T) => Type.Union([schema, Type.Null()]);
 
+/** One of a fixed set of words. */
+export function oneOf<const Word extends string>(words: readonly Word[], description?: string) {
+  return Type.Unsafe<Word>(Type.String({ enum: words, ...(description && { description }) }));
+}
+
 /** An object in a request. Unknown fields are rejected, so a typo can't go unnoticed. */
 export function strict<Properties extends TProperties>(
   properties: Properties,

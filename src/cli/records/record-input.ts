@@ -1,15 +1,16 @@
 // Parses the input of `gofka produce` into records: lines of text, JSON lines or arrays, or CSV.
 
+import { CommandError } from "../frame/errors.ts";
 import { usageError } from "../frame/errors.ts";
 import type { Args } from "../frame/given.ts";
 import { CsvRecords } from "./csv-records.ts";
 import { unescaped } from "./record-output.ts";
-import type { Element } from "./json-elements.ts";
-import { elementsOf } from "./json-elements.ts";
+import type { Element } from "../../records/json-elements.ts";
+import { elementsOf } from "../../records/json-elements.ts";
 import type { Header, JsonOptions, RecordToSend } from "./json-record.ts";
 import { fromJson, textOf } from "./json-record.ts";
 import type { Line } from "./lines.ts";
-import { asUtf8, linesOf } from "./lines.ts";
+import { LINE_BYTES_MAX, asUtf8, linesOf } from "./lines.ts";
 import { fieldAt, stepsOf } from "./record-filter.ts";
 
 export const inputFormats = ["text", "json", "values", "csv"] as const;
@@ -162,7 +163,12 @@ async function openJson({ args, chunks, signal }: Source, common: Common): Promi
     const items = jsonLines(linesOf(whole, signal), read);
     return { unit: "line", items };
   }
-  return { unit: "element", items: jsonElements(elementsOf(whole, signal), read) };
+  return { unit: "element", items: jsonElements(elementsOf(whole, { signal, checkSize }), read) };
+}
+
+function checkSize(bytes: number, line: number): void {
+  if (bytes <= LINE_BYTES_MAX) return;
+  throw new CommandError(`the JSON element at line ${line} exceeds ${LINE_BYTES_MAX} bytes`);
 }
 
 type ReadJson = (bytes: Uint8Array) => InputItem["record"];

@@ -1,6 +1,7 @@
 // All routes, in the order of the OpenAPI document.
 
 import type { Route } from "../route.ts";
+import { documentRoutes } from "./v3/document.ts";
 import { v3Routes } from "./v3/index.ts";
 import { sessionRoutes } from "./session/index.ts";
 import { recordRoutes } from "./records/index.ts";
@@ -21,4 +22,5 @@ export const routes: readonly Route[] = [
   ...historyRoutes,
   ...operationRoutes,
   ...accessRoutes,
+  ...documentRoutes(() => routes),
 ];

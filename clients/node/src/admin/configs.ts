@@ -132,7 +132,7 @@ function describedConfig(
   };
 }
 
-function sourceOf(code: number): ConfigSource {
+export function sourceOf(code: number): ConfigSource {
   return sources[code] ?? "unknown";
 }
 

@@ -45,6 +45,8 @@ import type { ShareOffset } from "./share-offsets.ts";
 import { deleteShareOffsets, describeShareOffsets, setShareOffsets } from "./share-offsets.ts";
 import type { DelegationToken, NewToken } from "./tokens.ts";
 import * as tokens from "./tokens.ts";
+import type { TopicDefaults, WantedTopic } from "./topic-details.ts";
+import { describeTopicDefaults, describeTopicOperations } from "./topic-details.ts";
 import type { DescribedTopic } from "./topics.ts";
 import { describeTopics } from "./topics.ts";
 import type {
@@ -244,6 +246,18 @@ export class OwnAdminCalls {
   ): Promise<readonly DescribedTopic[]> {
     checkArguments("describeTopics", { topics });
     return await describeTopics(await this.requests(), topics);
+  }
+
+  /** Returns the values that a topic would get if you created it. Rejects if it exists. */
+  async describeTopicDefaults(topic: WantedTopic): Promise<TopicDefaults> {
+    checkArguments("createTopics", { topics: [topic] });
+    return await describeTopicDefaults(await this.requests(), topic);
+  }
+
+  /** Returns the operations that you may perform on a topic, as values of `AclOperationTypes`. */
+  async describeTopicOperations(topic: string): Promise<readonly number[]> {
+    checkArguments("describeTopics", { topics: [topic] });
+    return await describeTopicOperations(await this.requests(), topic);
   }
 
   /** Lists all groups with their type and state. Errors are reported per broker. */

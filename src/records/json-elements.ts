@@ -1,9 +1,6 @@
 // Splits JSON arrays and multi-line objects into elements. It streams, because the input may be
 // larger than memory.
 
-import { CommandError } from "../frame/errors.ts";
-import { LINE_BYTES_MAX } from "./lines.ts";
-
 export type Element = {
   /** 1-based position. */
   readonly number: number;
@@ -11,6 +8,13 @@ export type Element = {
   readonly line: number;
   /** A string is an error message. Nothing after it can be read. */
   readonly bytes: Uint8Array | string;
+};
+
+export type SplitOptions = {
+  /** If this signal aborted the input, an unfinished element is dropped. */
+  readonly signal?: AbortSignal | undefined;
+  /** Called whenever an unfinished element grows. Throws to end the input. */
+  readonly checkSize?: (bytes: number, line: number) => void;
 };
 
 const code = (mark: string): number => mark.charCodeAt(0);
@@ -38,7 +42,12 @@ class Splitter {
   private firstLine = 1;
   private pieces: Uint8Array[] = [];
   private bytes = 0;
+  private readonly options: SplitOptions;
   isBroken = false;
+
+  constructor(options: SplitOptions) {
+    this.options = options;
+  }
 
   push(chunk: Uint8Array): readonly Element[] {
     const found: Element[] = [];
@@ -108,10 +117,7 @@ class Splitter {
   private keep(piece: Uint8Array): void {
     this.pieces.push(piece);
     this.bytes += piece.length;
-    if (this.bytes <= LINE_BYTES_MAX) return;
-    throw new CommandError(
-      `the JSON element at line ${this.firstLine} exceeds ${LINE_BYTES_MAX} bytes`,
-    );
+    this.options.checkSize?.(this.bytes, this.firstLine);
   }
 
   private take(last: Uint8Array): Element {
@@ -129,17 +135,15 @@ class Splitter {
   }
 }
 
-/**
- * Yields elements as they arrive. If `signal` aborted the input, an unfinished element is dropped.
- */
+/** Yields elements as they arrive. */
 export async function* elementsOf(
   chunks: AsyncIterable<Uint8Array>,
-  signal?: AbortSignal,
+  options: SplitOptions = {},
 ): AsyncGenerator<readonly Element[]> {
-  const splitter = new Splitter();
+  const splitter = new Splitter(options);
   for await (const chunk of chunks) {
     yield splitter.push(chunk);
     if (splitter.isBroken) return;
   }
-  if (signal?.aborted !== true) yield splitter.end();
+  if (options.signal?.aborted !== true) yield splitter.end();
 }
