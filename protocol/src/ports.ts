@@ -87,4 +87,9 @@ export interface Dialer {
     withinMs?: number,
     tls?: TlsDialOptions,
   ): void;
+  /** Returns a dialer that gets its sockets from `open`. Only the real adapter has it. */
+  through?(open: OpenSocket): Dialer;
 }
+
+/** Returns a Node.js `Duplex`, and calls `onConnect` once it's connected. */
+export type OpenSocket = (to: SocketAddress, onConnect: () => void) => object;

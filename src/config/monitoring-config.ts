@@ -1,6 +1,10 @@
 // Settings for the HTTP endpoint (`gofka.http.*`) and for tracing (`gofka.tracing.*`).
 
 import { withoutBrackets } from "../../protocol/src/base/bootstrap-address.ts";
+import { isLoopback } from "../base/loopback.ts";
+import type { TlsSettings } from "../../protocol/src/base/tls-settings.ts";
+import type { ApiSettings } from "./api-config.ts";
+import { apiSettings, tlsListenerOf } from "./api-config.ts";
 import type { ConfigReader } from "./config-value.ts";
 import type { ListenerSettings } from "./listeners.ts";
 
@@ -12,6 +16,10 @@ export type HttpSettings = {
   readonly names: readonly string[];
   /** Maximum number of topics with their own metric series. */
   readonly metricsTopicsMax: number;
+  /** Null for plain HTTP. */
+  readonly tls: TlsSettings | null;
+  /** Null if the REST API and the console are off. */
+  readonly api: ApiSettings | null;
 };
 
 /** Returns null if HTTP is off. */
@@ -23,11 +31,17 @@ export function httpSettings(
   if (port === null) return null;
   const advertised = listeners.flatMap((each) => each.advertised?.host || []);
   const names = new Set([...reader.list("gofka.http.names"), ...advertised]);
+  const host = withoutBrackets(reader.string("gofka.http.host"));
+  const hasApi = reader.value("gofka.http.api") ?? isLoopback(host);
+  const tls = tlsListenerOf(reader, listeners)?.security?.tls;
   return {
-    host: withoutBrackets(reader.string("gofka.http.host")),
+    host,
     port,
     names: [...names],
     metricsTopicsMax: reader.number("gofka.metrics.topics.max"),
+    // Health checks and other logins have no certificate, so the handshake can't require one.
+    tls: tls ? { ...tls, clientAuth: tls.clientAuth === "none" ? "none" : "requested" } : null,
+    api: hasApi === true ? apiSettings(reader, listeners) : null,
   };
 }
 
@@ -52,10 +66,13 @@ export function tracingSettings(reader: ConfigReader): TracingSettings | null {
   };
 }
 
-export function endpointProblem(text: string): string | undefined {
-  if (text === "") return undefined;
-  const isHttp = URL.canParse(text) && /^https?:$/.test(new URL(text).protocol);
-  return isHttp ? undefined : "String must be a URL such as http://collector:4318";
+/** Returns the check for a setting that holds an HTTP URL. */
+export function urlProblem(example: string): (text: string) => string | undefined {
+  return (text) => {
+    if (text === "") return undefined;
+    const isHttp = URL.canParse(text) && /^https?:$/.test(new URL(text).protocol);
+    return isHttp ? undefined : `String must be a URL such as ${example}`;
+  };
 }
 
 /** Parses `Authorization=Bearer abc,X-Tenant=7`. Returns undefined if it's malformed. */

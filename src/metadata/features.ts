@@ -48,6 +48,19 @@ export function writesEpochs({ features }: Pick<BrokerRegistration, "features">)
   return features.some(({ name }) => name === epochMarks.name);
 }
 
+/** Sent only at registration. It says that this release accepts internal connections (ADR 0032). */
+export const internalConnections: FeatureRange = {
+  name: "gofka.internal.connections",
+  minVersion: 1,
+  maxVersion: 1,
+};
+
+export function hasInternalConnections({
+  features,
+}: Pick<BrokerRegistration, "features">): boolean {
+  return features.some(({ name }) => name === internalConnections.name);
+}
+
 export function isSupported(feature: string, level: number): boolean {
   return supportedFeatures.some(
     ({ name, minVersion, maxVersion }) =>

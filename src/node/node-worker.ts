@@ -20,6 +20,9 @@ import type { GroupSummary } from "../actors/group/messages.ts";
 import { historyActor } from "../actors/history/history.ts";
 import type { HistoryProtocol } from "../actors/history/messages.ts";
 import { historyRef } from "../actors/history/messages.ts";
+import { internalLinkActor } from "../actors/internal-link/internal-link.ts";
+import type { InternalLinkProtocol } from "../actors/internal-link/messages.ts";
+import { internalLinkRef } from "../actors/internal-link/messages.ts";
 import { logDirectoryActor } from "../actors/log-directory/log-directory.ts";
 import type { DirectoryFacts } from "../actors/log-directory/messages.ts";
 import { logDirectoryRef } from "../actors/log-directory/messages.ts";
@@ -74,10 +77,12 @@ export type WorkerRequests = ReportRequests & {
   history: HistoryProtocol["find"];
   describeQuorum: Call<Record<string, never>, QuorumDescription>;
   readCounters: FrontDoorProtocol["readCounters"];
+  passwordLogins: FrontDoorProtocol["passwordLogins"];
+  operate: InternalLinkProtocol["operate"];
 };
 
 /** Queries about the whole node. */
-export type NodeQuery = "listGroups" | "reportGroup" | "describeQuorum" | "history";
+export type NodeQuery = "listGroups" | "reportGroup" | "describeQuorum" | "history" | "passwordLogins";
 
 const nodeActors = [
   brokerActor,
@@ -87,6 +92,7 @@ const nodeActors = [
   groupActor,
   groupCoordinatorActor,
   historyActor,
+  internalLinkActor,
   logDirectoryActor,
   meterActor,
   partitionActor,
@@ -162,6 +168,8 @@ export function createNodeWorker(
     history: (args, done) => askActor(historyRef(), "find", args, REPORT_TIMEOUT_MS, done),
     reportGroup: (args, done) => askActor(door, "reportGroup", args, REPORT_TIMEOUT_MS, done),
     readCounters: (args, done) => askActor(door, "readCounters", args, REPORT_TIMEOUT_MS, done),
+    passwordLogins: (args, done) => askActor(door, "passwordLogins", args, REPORT_TIMEOUT_MS, done),
+    operate: (args, done) => askActor(internalLinkRef(index), "operate", args, Infinity, done),
     ...reportRequests(worker, ports),
     describeQuorum: (args, done) =>
       askActor(raftNodeRef(), "describeQuorum", args, REPORT_TIMEOUT_MS, done),
@@ -240,6 +248,7 @@ function createDataActors(
   });
   const { addPatienceMs } = config.transaction;
   worker.spawn(transactionLinkActor, String(index), { nodeId, addPatienceMs });
+  worker.spawn(internalLinkActor, String(index), { nodeId });
   worker.spawn(meterActor, String(index), { nodeId });
   worker.spawn(seriesActor, String(index), {});
   const { directories } = facts;

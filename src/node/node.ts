@@ -3,12 +3,13 @@
 //
 // Runs on: main thread.
 
-import { FaultRaised, need } from "../../protocol/src/base/outcome.ts";
+import { failure, FaultRaised, need } from "../../protocol/src/base/outcome.ts";
 import type { Outcome } from "../../protocol/src/base/outcome.ts";
 import type { Step, Steps } from "../base/steps.ts";
 import { runSteps, shared, take, takeAll } from "../base/steps.ts";
 import type { NodeCounts } from "../actors/front-door/counters/reading.ts";
 import { addUp } from "../actors/front-door/counters/reading.ts";
+import type { Operation, OperationResult } from "../actors/internal-link/messages.ts";
 import type { DirectoryFacts } from "../actors/log-directory/messages.ts";
 import type { BrokerSettings } from "../config/broker-config.ts";
 import type { HeldListeners } from "./listener-port.ts";
@@ -109,6 +110,17 @@ export class Node {
     const workerIndex =
       name === "describeQuorum" || name === "history" ? this.metadataWorkerIndex : 0;
     this.supervisor.request(workerIndex, name, args)(done as (outcome: Outcome<unknown>) => void);
+  }
+
+  /** Runs an operation on an internal connection (ADR 0032). The id determines the worker. */
+  operate(id: number, operation: Operation, done: (result: OperationResult) => void): void {
+    if (operation.do === "open" && this.phase !== "running") {
+      return done(failure("refused", `the node is ${this.phase}`));
+    }
+    const workers = this.frontDoorWorkers();
+    runSteps(this.tryRequest(workers[id % workers.length]!, "operate", { id, operation }), (reply) =>
+      done(reply.ok ? reply.value : reply),
+    );
   }
 
   /**

@@ -10,8 +10,8 @@ import type { Socket, SocketConstructorOpts } from "node:net";
 import { bootstrapAddress } from "../base/bootstrap-address.ts";
 import type { Fault, Outcome } from "../base/outcome.ts";
 import { failure, success } from "../base/outcome.ts";
-import { clearTimeout, setTimeout } from "../base/timers.ts";
-import type { Connection, ConnectionEvents, Dialer, SocketAddress } from "../ports.ts";
+import { clearTimeout, setImmediate, setTimeout } from "../base/timers.ts";
+import type { Connection, ConnectionEvents, Dialer, OpenSocket, SocketAddress } from "../ports.ts";
 import { socketFault } from "./socket-fault.ts";
 
 /** How long a peer that has ended its side may take to read the pending writes. */
@@ -200,4 +200,30 @@ function connect(...[to, events, withinMs = Infinity, tls]: Parameters<Dialer["c
   });
 }
 
-export const tcpDialer: Dialer = { connect };
+/** The caller's own timeout applies, and `open` is responsible for TLS. */
+function through(open: OpenSocket): Dialer {
+  return {
+    connect(to, events) {
+      let socket: Socket | undefined;
+      let fault = failure("ECONNREFUSED", `the socket to ${bootstrapAddress(to)} closed`);
+      const refused = (error: Error): void => void (fault = socketFault(error));
+      const notOpened = (): void => events.closed(fault);
+      const opened = (): void => {
+        if (socket?.destroyed !== false) return;
+        socket.off("error", refused).off("close", notOpened);
+        const connection = new TcpConnection(socket);
+        events.opened(connection);
+        connection.attach(events);
+      };
+      try {
+        socket = open(to, () => void setImmediate(opened)) as Socket;
+        socket.on("error", refused).once("close", notOpened);
+      } catch (error) {
+        fault = failure("refused", `the socket factory failed: ${String(error)}`);
+        setImmediate(notOpened);
+      }
+    },
+  };
+}
+
+export const tcpDialer: Dialer = { connect, through };

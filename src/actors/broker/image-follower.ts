@@ -15,6 +15,7 @@ import { controllerRef } from "../controller/messages.ts";
 import { frontDoorRef } from "../front-door/messages.ts";
 import type { Role } from "../partition/messages.ts";
 import { placePartition } from "../partition/messages.ts";
+import { internalLinkRef } from "../internal-link/messages.ts";
 import { replicatorRef } from "../replication/messages.ts";
 import { transactionLinkRef } from "../transaction-link/messages.ts";
 import type { Cleaner } from "./cleaner.ts";
@@ -183,8 +184,7 @@ export class ImageFollower {
   // ------------------------------------------------------------ the other actors of this worker
 
   /**
-   * Sends the registered brokers to the replicator and the transaction link. A lone node sends
-   * nothing.
+   * Sends the registered brokers to the actors that dial other nodes. A lone node sends nothing.
    */
   #sendBrokers(image: MetadataImage): void {
     if (image.brokers().size < 2 && this.#sentBrokers === "") return;
@@ -204,6 +204,7 @@ export class ImageFollower {
     this.#sentBrokers = json;
     out.tell(replicatorRef(out.workerIndex), "brokersKnown", { brokers });
     out.tell(link, "brokersKnown", { brokers });
+    out.tell(internalLinkRef(out.workerIndex), "brokersKnown", { brokers });
   }
 
   *#updateFrontDoor(update: ImageUpdate): Routine<void> {

@@ -15,6 +15,7 @@ import { usableDynamicConfigs } from "../../config/stored-configs.ts";
 import { topicOverridesProblem } from "../../config/topic-config.ts";
 import {
   epochMarks,
+  internalConnections,
   GOFKA_VERSION,
   isSupported,
   latestGofkaVersionOf,
@@ -223,7 +224,7 @@ export function brokerOf(
             },
           ],
     ),
-    features: [...supportedFeatures, epochMarks].map(({ name, minVersion, maxVersion }) => ({
+    features: [...supportedFeatures, epochMarks, internalConnections].map(({ name, minVersion, maxVersion }) => ({
       name,
       minSupportedVersion: minVersion,
       maxSupportedVersion: name === GOFKA_VERSION ? latestGofkaVersionOf(config) : maxVersion,

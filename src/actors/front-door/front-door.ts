@@ -6,6 +6,8 @@
 
 import { bootstrapAddress } from "../../../protocol/src/base/bootstrap-address.ts";
 import { BufferPool } from "../../../protocol/src/base/buffer-pool.ts";
+import type { ListenerSecurity } from "../../config/listener-security.ts";
+import { knowsClients } from "../../config/listener-security.ts";
 import type {
   ActorKind,
   Cast,
@@ -18,8 +20,10 @@ import type { SocketAddress } from "../../runtime/ports.ts";
 import type { Routine } from "../../runtime/routine.ts";
 import type { Authorizer } from "../../security/authorizer.ts";
 import { brokerRef } from "../broker/messages.ts";
+import type { Origin } from "../internal-link/messages.ts";
 import { AdmissionPools } from "./connection/admission.ts";
 import type { Frame, FrameProblem } from "./connection/frame-splitter.ts";
+import { findBroker, internalOwner, passwordLogins } from "./connection/internal.ts";
 import type {
   ConnectionFacts,
   ConnectionOwner,
@@ -159,9 +163,18 @@ class FrontDoor implements Handlers<Self>, ConnectionOwner {
     const refusalDelayMs = this.services.quotas.refusalDelayMs(remote.host);
     if (refusalDelayMs > 0) return this.refuseLater(id, remote.host, refusalDelayMs);
     const facts: ConnectionFacts = { id, listener, remote, local };
-    const delayMs = this.services.quotas.connectionDelayMs();
+    this.serve(facts, this, certifiedName, this.services.quotas.connectionDelayMs());
+  }
+
+  private serve(
+    facts: ConnectionFacts,
+    owner: ConnectionOwner,
+    certifiedName: string | null,
+    delayMs: number,
+  ): void {
+    const { id, listener } = facts;
     const login = this.authenticator.loginAt(listener, this.nowMs() + delayMs);
-    const channel = new KafkaChannel(facts, this, this.nowMs(), login);
+    const channel = new KafkaChannel(facts, owner, this.nowMs(), login);
     this.connections.set(id, channel);
     this.services.counters.connection(listener, "opened");
     if (delayMs > 0) channel.mute(this.nowMs(), delayMs);
@@ -212,7 +225,8 @@ class FrontDoor implements Handlers<Self>, ConnectionOwner {
     if (connection === undefined) return;
     this.connections.delete(connectionId);
     this.services.counters.connection(connection.facts.listener, "closed");
-    this.limits.close(connection.facts.remote.host);
+    // Internal connections have negative ids, and aren't counted.
+    if (connectionId > 0) this.limits.close(connection.facts.remote.host);
     if (connection.isMuted) {
       this.out.stopTimer(`muted ${connectionId}`);
       if (connection.counters === undefined) this.services.quotas.connectionGone();
@@ -248,6 +262,43 @@ class FrontDoor implements Handlers<Self>, ConnectionOwner {
     this.isSweeping = true;
     const { sweepIntervalMs } = new IdleRules(this.services.config.connectionsMaxIdleMs);
     this.out.startTimer("sweep", sweepIntervalMs, "sweepDue", {});
+  }
+
+  // ------------------------------------------------------------ internal connections
+
+  onOpenInternal({ connectionId, origin }: Args<"openInternal">, to: Reply<"openInternal">): void {
+    const { listener, host, certifiedName } = origin;
+    const own = this.services.config.listeners.find(({ name }) => name === listener);
+    const problem = this.internalProblem(origin, own?.security);
+    this.out.reply(to, { problem });
+    if (own === undefined || problem !== null) return;
+    const local = own.advertised ?? own;
+    const facts = { id: connectionId, listener, remote: { host, port: 0 }, local };
+    this.serve(facts, internalOwner(this, this.services), certifiedName, 0);
+  }
+
+  /** Returns the reason why the listener would turn this client away, or null. */
+  private internalProblem(
+    { listener, host, certifiedName }: Origin,
+    security: ListenerSecurity | undefined,
+  ): string | null {
+    const node = `node ${this.services.nodeId}`;
+    if (!this.listeners.isOpen(listener)) return `the listener ${listener} of ${node} isn't open`;
+    // On a SASL listener, the HTTP server has checked the certificate, and its name isn't used.
+    if (security?.login === null && knowsClients(security) && certifiedName === null) {
+      return `the listener ${listener} of ${node} requires a client certificate`;
+    }
+    if (this.limits.maxOf(host) === 0) return `max.connections.per.ip of ${node} is 0 for ${host}`;
+    const isTooFast = this.services.quotas.refusalDelayMs(host) > 0;
+    return isTooFast ? `${host} exceeds its connection_creation_rate on ${node}` : null;
+  }
+
+  onFindBroker(wanted: Args<"findBroker">, replyTo: Reply<"findBroker">): void {
+    this.out.reply(replyTo, findBroker(this.services, wanted));
+  }
+
+  onPasswordLogins(wanted: Args<"passwordLogins">, replyTo: Reply<"passwordLogins">): void {
+    this.out.reply(replyTo, passwordLogins(this.services, wanted));
   }
 
   // ------------------------------------------------------------ ConnectionOwner

@@ -1,14 +1,17 @@
 // Messages that the front door accepts. There's one front door per worker, keyed by the worker's
 // index.
 
+import type { Outcome } from "../../../protocol/src/base/outcome.ts";
 import type { TlsSettings } from "../../../protocol/src/base/tls-settings.ts";
 import type { ErrorCode } from "../../../protocol/src/kafka/error-codes.ts";
 import type { BrokerSettings } from "../../config/broker-config.ts";
+import type { Mechanism } from "../../config/login-config.ts";
 import type { MetadataDelta, MetadataSnapshot } from "../../metadata/image.ts";
 import type { ActorRef, Call, Cast, SocketCasts } from "../../runtime/actor.ts";
 import { refTo } from "../../runtime/actor.ts";
 import type { SocketAddress } from "../../runtime/ports.ts";
 import type { GroupSummary, Rebalance } from "../group/messages.ts";
+import type { Origin } from "../internal-link/messages.ts";
 import type { ClientSoftware, CountersReading } from "./counters/reading.ts";
 
 export const frontDoorKind = "front-door";
@@ -99,6 +102,12 @@ export type GroupReport = GroupSummary & {
   readonly rebalances: readonly Rebalance[];
 };
 
+/** A way to check a user's password. */
+export type PasswordLogin = {
+  readonly listener: string;
+  readonly mechanism: Exclude<Mechanism, "OAUTHBEARER">;
+};
+
 export type FrontDoorProtocol = SocketCasts & {
   /** The full image. Sent when the worker starts and whenever a new controller takes over. */
   metadataReplaced: Call<{ image: MetadataSnapshot }, Record<string, never>>;
@@ -132,6 +141,12 @@ export type FrontDoorProtocol = SocketCasts & {
     bytes: number;
     errorCode: ErrorCode;
   }>;
+  /** Accepts an internal connection, unless there's a `problem`. Socket events follow. */
+  openInternal: Call<{ connectionId: number; origin: Origin }, { problem: string | null }>;
+  /** The id of the broker with this advertised address. A null address means this node. */
+  findBroker: Call<{ listener: string; address: SocketAddress | null }, Outcome<number>>;
+  /** The logins to try for a user's password, among those of `listeners`. */
+  passwordLogins: Call<{ user: string; listeners: readonly string[] }, readonly PasswordLogin[]>;
   /** Stops accepting connections, answers running requests, and closes all connections. */
   drain: Call<{ withinMs: number }, Record<string, never>>;
   counters: Call<Record<string, never>, FrontDoorCounters>;

@@ -3,7 +3,7 @@
 import type { ConfigDefinition } from "../definition.ts";
 import { boolean, double, int, list, password, string } from "../definition.ts";
 import { parseInitialUsers } from "../login-config.ts";
-import { endpointProblem, headersIn } from "../monitoring-config.ts";
+import { headersIn, urlProblem } from "../monitoring-config.ts";
 import { flushPolicy } from "./topics.ts";
 
 /**
@@ -67,7 +67,7 @@ const httpPort = int(
   "gofka.http.port",
   null,
   "medium",
-  "Port for metrics, health checks and the other HTTP endpoints; 0 picks a free port. If unset, HTTP is off.",
+  "Port for metrics, health checks, the REST API and the console; 0 picks a free port. If unset, HTTP is off.",
   { atLeast: 0, atMost: 65_535 },
 );
 
@@ -75,7 +75,7 @@ const httpHost = string(
   "gofka.http.host",
   "127.0.0.1",
   "medium",
-  "Address that `gofka.http.port` listens on. The endpoints have no authentication.",
+  "Address that `gofka.http.port` listens on. Metrics and health checks have no authentication.",
   { nonEmpty: true },
 );
 
@@ -85,6 +85,46 @@ const httpNames = list(
   "low",
   "Host names that HTTP requests may use, in addition to the machine's and those in `advertised.listeners`. " +
     "Requests for any other name are rejected.",
+);
+
+const httpApi = boolean(
+  "gofka.http.api",
+  null,
+  "medium",
+  "Whether `gofka.http.port` serves the REST API and the console. In a cluster without logins, they give full access " +
+    "to every client that reaches the port. If unset, they're on only if `gofka.http.host` is a loopback address.",
+);
+
+const httpLoginListeners = list(
+  "gofka.http.login.listeners",
+  "",
+  "low",
+  "Listeners whose logins the REST API accepts. Naming a listener without a login allows anonymous access. If empty, " +
+    "all logins are accepted, and anonymous access is allowed only if no listener requires a login.",
+);
+
+const httpTlsListener = string(
+  "gofka.http.tls.listener",
+  null,
+  "medium",
+  "Listener whose key, certificates and trusted authorities `gofka.http.port` uses to serve HTTPS. If unset, the port " +
+    "serves plain HTTP.",
+);
+
+const httpSchemaRegistry = password(
+  "gofka.http.schema.registry.url",
+  null,
+  "low",
+  "URL of the schema registry with which the REST API and the console decode records.",
+  { check: urlProblem("http://registry:8081") },
+);
+
+const httpConnect = password(
+  "gofka.http.connect.url",
+  null,
+  "low",
+  "URL of the Kafka Connect cluster whose connectors the console lists and restarts.",
+  { check: urlProblem("http://connect:8083") },
 );
 
 const metricsTopics = int(
@@ -101,7 +141,7 @@ const tracingEndpoint = string(
   "low",
   "URL of an OpenTelemetry (OTLP over HTTP) collector for request spans, such as http://collector:4318. If unset, " +
     "tracing is off.",
-  { check: endpointProblem },
+  { check: urlProblem("http://collector:4318") },
 );
 
 const tracingRatio = double(
@@ -141,6 +181,11 @@ export const gofkaBrokerDefinitions: readonly ConfigDefinition[] = [
   httpPort,
   httpHost,
   httpNames,
+  httpApi,
+  httpLoginListeners,
+  httpTlsListener,
+  httpSchemaRegistry,
+  httpConnect,
   metricsTopics,
   tracingEndpoint,
   tracingRatio,

@@ -59,6 +59,7 @@ const rules = {
   clientId: aText,
   ssl: anything,
   sasl: anObject,
+  socketFactory: aFunction,
   connectionTimeout: aNumberFrom(0),
   requestTimeout: aNumberFrom(1),
   retry: anObject,
@@ -101,7 +102,7 @@ export function settingsOf(
   if (typeof brokers !== "function") addressesOf(brokers);
   const credentials = sasl && credentialsOf(sasl);
   return {
-    ports,
+    ports: portsFor(options, ports),
     brokers: async () => addressesOf(typeof brokers === "function" ? await brokers() : brokers),
     clientId: options.clientId ?? "gofka-client",
     tls: ssl === false ? undefined : tlsOf(ssl === true ? {} : ssl),
@@ -113,6 +114,16 @@ export function settingsOf(
     retry,
     logger: options.logger === undefined ? logger : loggerOf(options.logger),
   };
+}
+
+function portsFor({ socketFactory, ssl: given }: KafkaOptions, ports: FullPorts): FullPorts {
+  if (socketFactory === undefined) return ports;
+  const ssl = given === true ? {} : given || undefined;
+  const sockets = ports.sockets.through?.(({ host, port }, onConnect) =>
+    socketFactory({ host, port, ssl, onConnect }),
+  );
+  if (sockets === undefined) throw new TypeError("socketFactory needs a real network");
+  return { ...ports, sockets };
 }
 
 /** Tolerates a logger that lacks some of the methods. */

@@ -101,6 +101,17 @@ export type KafkaOptions = {
   readonly ssl?: boolean | TlsOptions;
   /** SASL credentials. Default: no authentication. */
   readonly sasl?: SaslOptions;
+  /**
+   * Opens each connection instead of TCP, for example through a proxy. Return a `Duplex` stream,
+   * such as a `net.Socket`, and call `onConnect` once it's connected. The client doesn't add TLS:
+   * `ssl` holds its TLS options for you to apply, or is undefined. Default: TCP.
+   */
+  readonly socketFactory?: (broker: {
+    readonly host: string;
+    readonly port: number;
+    readonly ssl: TlsOptions | undefined;
+    readonly onConnect: () => void;
+  }) => NodeJS.ReadWriteStream;
   /** Time to find a reachable broker when connecting, in milliseconds. Default: 10,000. */
   readonly connectionTimeout?: number;
   /** Request timeout in milliseconds. Default: 30,000. */

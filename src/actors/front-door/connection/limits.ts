@@ -47,17 +47,21 @@ export class ConnectionLimits {
 
   /** Counts a new connection. If it exceeds a limit, returns that limit and doesn't count it. */
   open(address: string): Limit | undefined {
-    const { maxConnections, maxConnectionsPerIp } = this.#settings;
+    const { maxConnections } = this.#settings;
     if (this.#count >= Math.ceil(maxConnections / this.#doorCount)) return "max.connections";
     if (this.#count >= this.#descriptors / this.#doorCount) return "open files (ulimit -n)";
     const ofAddress = this.#byAddress.get(address) ?? 0;
-    const override =
-      this.#overrides.size === 0 ? undefined : this.#overrides.get(bitsOfAddress(address));
-    const max = override ?? maxConnectionsPerIp;
-    if (ofAddress >= max) return "max.connections.per.ip";
+    if (ofAddress >= this.maxOf(address)) return "max.connections.per.ip";
     this.#count += 1;
     this.#byAddress.set(address, ofAddress + 1);
     return undefined;
+  }
+
+  /** The address's connection limit. 0 shuts the address out. */
+  maxOf(address: string): number {
+    const override =
+      this.#overrides.size === 0 ? undefined : this.#overrides.get(bitsOfAddress(address));
+    return override ?? this.#settings.maxConnectionsPerIp;
   }
 
   close(address: string): void {

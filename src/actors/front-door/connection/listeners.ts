@@ -30,6 +30,11 @@ export class Listeners {
     this.#listenWhenReady();
   }
 
+  /** False before the worker has metadata, and once it drains. */
+  isOpen(name: string): boolean {
+    return this.#listeners.has(name);
+  }
+
   imageReceived(): void {
     this.#hasImage = true;
     this.#listenWhenReady();
