@@ -81,6 +81,7 @@ const scripts: readonly Script[] = [
     },
   },
   { name: "http", modules: { "http-main": "src/start/http-main.ts" } },
+  { name: "api", modules: { "api-main": "src/start/api-main.ts" } },
 ];
 
 type Script = {

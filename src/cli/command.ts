@@ -94,6 +94,8 @@ async function run(
   shutdown.ready();
   shrinkHeapAfterStart();
   const address = bootstrapAddress(node.address);
+  // `gofka dev` looks for this line once a node of its cluster is ready.
+  if (node.consoleUrl !== null) process.stderr.write(`Console: ${node.consoleUrl}\n`);
   process.stdout.write(`Gofka ${version()} ready at ${address}${await quorumOf(node, config)}\n`);
   if (isatty(2)) process.stderr.write(hint(address, config.logDirectory));
   // The cause of a failure has already been logged.

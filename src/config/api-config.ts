@@ -66,7 +66,9 @@ export function apiProblems(
 ): readonly string[] {
   const problems = reader
     .list(LOGINS)
-    .filter((name) => !listeners.some((each) => each.advertised && each.name === name.toUpperCase()))
+    .filter(
+      (name) => !listeners.some((each) => each.advertised && each.name === name.toUpperCase()),
+    )
     .map((name) => `${LOGINS}: there is no advertised listener named ${name}`);
   const https = reader.stringOrNull(TLS);
   if (https && !tlsListenerOf(reader, listeners)?.security?.tls) {

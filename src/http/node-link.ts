@@ -1,11 +1,13 @@
-// Queries from the HTTP thread to its node. They go as plain data to the main thread, where
-// start/answer-http.ts answers them with the help of the workers.
+// Queries from the HTTP and API threads to their node. They go as plain data to the main thread,
+// where start/answer-http.ts answers them with the help of the workers.
 
 import type { MessagePort } from "node:worker_threads";
 import type { Outcome } from "../../protocol/src/base/outcome.ts";
 import { failure } from "../../protocol/src/base/outcome.ts";
 import { clearTimeout, setTimeout } from "../../protocol/src/base/timers.ts";
 import type { HistoryFound, HistoryQuery } from "../../protocol/src/kafka/history-query.ts";
+import type { FrontDoorProtocol } from "../actors/front-door/messages.ts";
+import type { Operation } from "../actors/internal-link/messages.ts";
 import type { CertificateFacts } from "../metrics/facts.ts";
 import type { Readiness } from "../node/health.ts";
 import type { NodePhase, NodeReport } from "../node/node-report.ts";
@@ -20,6 +22,11 @@ type NodeQuestions = {
   certificates: Call<Record<string, never>, readonly CertificateFacts[]>;
   /** This node's history. With an authorizer, setting changes and principals are left out. */
   history: Call<HistoryQuery, HistoryFound>;
+  passwordLogins: FrontDoorProtocol["passwordLogins"];
+  /** Opens an internal connection, and returns its id. */
+  connect: Call<Omit<Extract<Operation, { do: "open" }>, "do">, number>;
+  /** Has no deadline, because a read waits for as long as the connection is idle. */
+  operate: Call<{ id: number; operation: Operation }, Uint8Array | null>;
 };
 
 type QuestionName = keyof NodeQuestions;
@@ -56,7 +63,7 @@ export function linkToNode(port: MessagePort): AskNode {
         resolve(outcome as Parameters<typeof resolve>[0]);
       };
       const late = failure("timeout", `the node didn't respond within ${ANSWER_WITHIN_MS} ms`);
-      const timer = setTimeout(() => settle(late), ANSWER_WITHIN_MS);
+      const timer = name === "operate" ? undefined : setTimeout(settle, ANSWER_WITHIN_MS, late);
       waiting.set(id, settle);
       port.postMessage({ id, name, args } satisfies Question);
     });

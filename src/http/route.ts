@@ -1,7 +1,8 @@
-// HTTP routes and path matching. Each feature defines its routes in routes/, and start/http-main.ts
-// combines them.
+// HTTP routes, their responses, and path matching. Each feature defines its routes in routes/, and
+// start/http-main.ts combines them.
 
-import type { IncomingHttpHeaders } from "node:http";
+import type { IncomingHttpHeaders, ServerResponse } from "node:http";
+import { lengthOf } from "../../protocol/src/base/bytes.ts";
 import type { AskNode } from "./node-link.ts";
 
 export type HttpRequest = {
@@ -38,6 +39,23 @@ export function json(status: number, value: unknown): HttpResponse {
 /** Builds an error response. All errors have this shape. */
 export function refusal(status: number, error: string): HttpResponse {
   return json(status, { error });
+}
+
+/** Stop browsers from caching responses, sniffing their type or framing them. */
+const common = {
+  "cache-control": "no-store",
+  "x-content-type-options": "nosniff",
+  "x-frame-options": "DENY",
+};
+
+export function send(response: ServerResponse, { status, headers, body }: HttpResponse): void {
+  const parts = typeof body === "string" ? [Buffer.from(body)] : body;
+  const length = { "content-length": lengthOf(parts) };
+  // Close the connection instead of reading the rest of a rejected request.
+  const isOver = response.req.complete ? {} : { connection: "close" };
+  response.writeHead(status, { ...common, ...headers, ...length, ...isOver });
+  for (const part of parts) response.write(part);
+  response.end();
 }
 
 export type RouteMatch =

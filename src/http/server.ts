@@ -3,17 +3,21 @@
 
 import type { IncomingMessage, Server, ServerResponse } from "node:http";
 import { createServer } from "node:http";
-import type { AddressInfo } from "node:net";
+import type { AddressInfo, Server as TcpServer } from "node:net";
 import { isIP } from "node:net";
 import { hostname } from "node:os";
 import type { MessagePort } from "node:worker_threads";
-import { lengthOf } from "../../protocol/src/base/bytes.ts";
+import { MessageChannel } from "node:worker_threads";
 import { errorText } from "../../protocol/src/base/error-text.ts";
+import { clearTimeout, setTimeout } from "../../protocol/src/base/timers.ts";
+import type { TlsSettings } from "../../protocol/src/base/tls-settings.ts";
+import { isLoopback } from "../base/loopback.ts";
 import type { HttpSettings } from "../config/monitoring-config.ts";
+import { apiPaths, ApiRelay } from "./api-relay.ts";
 import type { AskNode } from "./node-link.ts";
 import { linkToNode } from "./node-link.ts";
 import type { HttpResponse, Route } from "./route.ts";
-import { refusal, Routes } from "./route.ts";
+import { refusal, Routes, send } from "./route.ts";
 
 export type HttpThreadData = {
   readonly settings: HttpSettings;
@@ -25,14 +29,39 @@ export type HttpThreadData = {
 export type HttpStatus =
   | { readonly news: "listening"; readonly port: number }
   | { readonly news: "cannotListen"; readonly reason: string }
+  /** `link` carries the API thread's queries, and closes when that thread ends. */
+  | { readonly news: "apiStarted"; readonly link: MessagePort }
   | { readonly news: "failed"; readonly error: string };
 
-export function serveHttp(data: HttpThreadData, routes: readonly Route[]): void {
+export type HttpParts = {
+  readonly routes: readonly Route[];
+  /** URL of api-main.ts. */
+  readonly apiModule: string;
+  /** Returns a TLS server that hands its connections to `http`. */
+  readonly secure: (http: Server, tls: TlsSettings) => Promise<TcpServer>;
+};
+
+export async function serveHttp(data: HttpThreadData, parts: HttpParts): Promise<void> {
   const { settings, node, news } = data;
   const notify = (what: HttpStatus): void => news.postMessage(what);
-  const server = httpServer(settings, routes, linkToNode(node), (error) => {
+  const failed = (error: unknown): void => {
     const text = error instanceof Error ? (error.stack ?? error.message) : String(error);
     notify({ news: "failed", error: text });
+  };
+  const newLink = (): MessagePort => {
+    const { port1, port2 } = new MessageChannel();
+    news.postMessage({ news: "apiStarted", link: port1 } satisfies HttpStatus, [port1]);
+    return port2;
+  };
+  const api =
+    settings.api === null
+      ? undefined
+      : new ApiRelay({ module: parts.apiModule, settings: settings.api, newLink, failed });
+  const http = httpServer(settings, parts.routes, linkToNode(node), failed, SILENT_MS, api);
+  const server = settings.tls === null ? http : await parts.secure(http, settings.tls);
+  // The API's connections have a limit of their own, so open consoles can't lock out health checks.
+  Object.defineProperty(server, "maxConnections", {
+    get: () => CONNECTIONS_MAX + (api?.connections ?? 0),
   });
   server.on("error", (error) => notify({ news: "cannotListen", reason: errorText(error) }));
   // Without a host, Node listens on all addresses, including IPv6 if it's available.
@@ -46,12 +75,14 @@ export function serveHttp(data: HttpThreadData, routes: readonly Route[]): void 
 // ------------------------------------------------------------ handling requests
 
 const CONNECTIONS_MAX = 256;
-/** Maximum concurrent requests. */
+/** Maximum concurrent requests, not counting those for the API. */
 const RUNNING_MAX = 64;
+const BODY_WITHIN_MS = 30_000;
 const limits = {
   maxHeaderSize: 16_384,
   headersTimeout: 10_000,
-  requestTimeout: 30_000,
+  // An upload to the API may take hours. `answer` has a deadline of its own.
+  requestTimeout: 0,
   keepAliveTimeout: 65_000,
   connectionsCheckingInterval: 5_000,
 };
@@ -59,19 +90,13 @@ const limits = {
 /** Idle timeout for sockets. A client that stops reading would keep its response in memory. */
 const SILENT_MS = 60_000;
 
-/** Stop browsers from caching responses, sniffing their type or framing them. */
-const common = {
-  "cache-control": "no-store",
-  "x-content-type-options": "nosniff",
-  "x-frame-options": "DENY",
-};
-
 export function httpServer(
-  settings: HttpSettings,
+  settings: Pick<HttpSettings, "host" | "names">,
   routes: readonly Route[],
   node: AskNode,
   failed: (error: unknown) => void,
   silentMs = SILENT_MS,
+  api?: ApiRelay,
 ): Server {
   const table = new Routes(routes);
   let running = 0;
@@ -80,20 +105,34 @@ export function httpServer(
     response.on("error", () => {});
     request.on("error", () => {});
     if (!isOwnName(request.headers.host, settings)) return send(response, misdirected(request));
+    const url = URL.parse(request.url ?? "", "http://node");
+    if (api !== undefined && apiPaths.test(url?.pathname ?? ""))
+      return api.handle(request, response);
     if (running >= RUNNING_MAX) return send(response, busy);
     running += 1;
-    void answer(table, request, node)
+    const deadline = setTimeout(() => request.complete || cutOff(response), BODY_WITHIN_MS);
+    void answer(table, url, request, node)
       .catch((error: unknown) => {
         failed(error);
         return refusal(500, "internal error; see the node's log for details");
       })
       .then((ready) => send(response, ready))
-      .finally(() => (running -= 1));
+      .finally(() => {
+        clearTimeout(deadline);
+        running -= 1;
+      });
   });
-  server.maxConnections = CONNECTIONS_MAX;
   server.setTimeout(silentMs);
   return server;
 }
+
+/** Responds as Node does for its own `requestTimeout`. */
+function cutOff({ req: { socket } }: ServerResponse): void {
+  socket.write("HTTP/1.1 408 Request Timeout\r\nConnection: close\r\n\r\n");
+  socket.destroy();
+}
+
+const API_IS_OFF = "the REST API and the console are off; set gofka.http.api=true to serve them";
 
 const busy: HttpResponse = refusal(
   503,
@@ -108,14 +147,16 @@ function misdirected({ headers }: IncomingMessage): HttpResponse {
 
 async function answer(
   table: Routes,
+  url: URL | null,
   request: IncomingMessage,
   node: AskNode,
 ): Promise<HttpResponse> {
-  const url = URL.parse(request.url ?? "", "http://node");
   if (url === null) return refusal(400, "invalid request path");
   const found = table.find(request.method ?? "", url.pathname);
   if ("methods" in found) {
-    if (found.methods.length === 0) return refusal(404, `no such endpoint: ${url.pathname}`);
+    const advice = apiPaths.test(url.pathname) ? `; ${API_IS_OFF}` : "";
+    const unknown = `no such endpoint: ${url.pathname}${advice}`;
+    if (found.methods.length === 0) return refusal(404, unknown);
     const allow = found.methods.join(", ");
     const refused = refusal(405, `${url.pathname} only supports ${allow}`);
     return { ...refused, headers: { ...refused.headers, allow } };
@@ -144,24 +185,10 @@ async function bodyOf(request: IncomingMessage, bytesMax: number): Promise<Buffe
   return Buffer.concat(chunks);
 }
 
-function send(response: ServerResponse, { status, headers, body }: HttpResponse): void {
-  const parts = typeof body === "string" ? [Buffer.from(body)] : body;
-  const length = { "content-length": lengthOf(parts) };
-  // Close the connection instead of reading the rest of a rejected request.
-  const isOver = response.req.complete ? {} : { connection: "close" };
-  response.writeHead(status, { ...common, ...headers, ...length, ...isOver });
-  for (const part of parts) response.write(part);
-  response.end();
-}
-
 // ------------------------------------------------------------ the Host header
 //
 // Protects against DNS rebinding: a malicious site can point its own name at this machine's address
 // and read the responses, but its name shows up in `Host`.
-
-function isLoopback(host: string): boolean {
-  return /^(localhost|127(\.\d+){3}|::1)$/i.test(host);
-}
 
 /**
  * IP addresses can't be rebound, so they are accepted unless the server is bound to loopback.

@@ -22,6 +22,8 @@ export type HttpThreadOptions = {
   readonly module: string;
   readonly settings: HttpSettings;
   readonly answers: NodeAnswers;
+  /** Called when an API thread has ended, to close its connections. */
+  readonly apiEnded: () => void;
   readonly log: Logger;
   /** If true, the thread doesn't keep the process alive once it's listening. */
   readonly isBackground?: boolean;
@@ -89,7 +91,10 @@ async function begin(options: HttpThreadOptions): Promise<StartedThread> {
     news.port1.on("message", (message: HttpStatus) => {
       if (message.news === "listening") resolve(message.port);
       else if (message.news === "cannotListen") refuse(message.reason);
-      else log.write("error", "an HTTP request failed", { error: message.error });
+      else if (message.news === "apiStarted") {
+        serve(message.link, answers);
+        message.link.once("close", options.apiEnded).unref();
+      } else log.write("error", "an HTTP request failed", { error: message.error });
     });
     worker.on("error", (error) => {
       log.write("error", "unexpected exception in the HTTP thread", { error: error.stack });

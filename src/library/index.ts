@@ -44,6 +44,11 @@ export class Gofka implements AsyncDisposable {
   readonly bootstrapServers: string;
   readonly host: string;
   readonly port: number;
+  /**
+   * The web console's address, such as `http://127.0.0.1:9404/console/`. The REST API is on the
+   * same port. Null unless `config` sets `gofka.http.port`, where 0 picks a free port.
+   */
+  readonly consoleUrl: string | null;
   private readonly node: RunningNode;
   private stopped: Promise<void> | undefined;
 
@@ -51,6 +56,7 @@ export class Gofka implements AsyncDisposable {
     this.node = node;
     this.host = node.address.host;
     this.port = node.address.port;
+    this.consoleUrl = node.consoleUrl;
     this.bootstrapServers = bootstrapAddress(node.address);
   }
 

@@ -82,7 +82,12 @@ export type WorkerRequests = ReportRequests & {
 };
 
 /** Queries about the whole node. */
-export type NodeQuery = "listGroups" | "reportGroup" | "describeQuorum" | "history" | "passwordLogins";
+export type NodeQuery =
+  | "listGroups"
+  | "reportGroup"
+  | "describeQuorum"
+  | "history"
+  | "passwordLogins";
 
 const nodeActors = [
   brokerActor,

@@ -118,8 +118,9 @@ export class Node {
       return done(failure("refused", `the node is ${this.phase}`));
     }
     const workers = this.frontDoorWorkers();
-    runSteps(this.tryRequest(workers[id % workers.length]!, "operate", { id, operation }), (reply) =>
-      done(reply.ok ? reply.value : reply),
+    runSteps(
+      this.tryRequest(workers[id % workers.length]!, "operate", { id, operation }),
+      (reply) => done(reply.ok ? reply.value : reply),
     );
   }
 

@@ -4,6 +4,7 @@
 
 import type { Outcome } from "../../protocol/src/base/outcome.ts";
 import { success } from "../../protocol/src/base/outcome.ts";
+import type { Operation, OperationResult } from "../actors/internal-link/messages.ts";
 import type { Steps } from "../base/steps.ts";
 import { runSteps } from "../base/steps.ts";
 import type { BrokerSettings } from "../config/broker-config.ts";
@@ -29,6 +30,7 @@ export async function answerHttp(
 ): Promise<HttpThread> {
   const module = siblingUrl(import.meta.url, "http-main");
   const certificates = await shownCertificates(config);
+  const connections = new ApiConnections(node);
   const answers: NodeAnswers = {
     alive: () => runToPromise(checkLiveness(node.asking)),
     readiness: () => runToPromise(checkReadiness(node.asking)),
@@ -41,12 +43,45 @@ export async function answerHttp(
       const found = await new Promise<Outcome<HistoryFound>>((resolve) =>
         node.query("history", query, resolve),
       );
-      // HTTP has no authentication, so leave out the data that requires ACLs over Kafka's protocol.
+      // This route has no login, so leave out the data that requires ACLs over Kafka's protocol.
       if (!found.ok || config.authorizer === null) return found;
       return success({ ...found.value, events: found.value.events.flatMap(withoutRestrictedData) });
     },
+    passwordLogins: (wanted) =>
+      new Promise((resolve) => node.query("passwordLogins", wanted, resolve)),
+    connect: (wanted) => connections.open(wanted),
+    operate: ({ id, operation }) => connections.operate(id, operation),
   };
-  return await startHttp({ module, settings, answers, log, isBackground });
+  const apiEnded = (): void => connections.closeAll();
+  return await startHttp({ module, settings, answers, apiEnded, log, isBackground });
+}
+
+/** The API thread's internal connections. This thread numbers them, because it never restarts. */
+class ApiConnections {
+  readonly #node: Node;
+  readonly #open = new Set<number>();
+  #lastId = 0;
+
+  constructor(node: Node) {
+    this.#node = node;
+  }
+
+  async open(wanted: Parameters<NodeAnswers["connect"]>[0]): Promise<Outcome<number>> {
+    const id = ++this.#lastId;
+    this.#open.add(id);
+    const opened = await this.operate(id, { do: "open", ...wanted });
+    if (!opened.ok) this.#open.delete(id);
+    return opened.ok ? success(id) : opened;
+  }
+
+  operate(id: number, operation: Operation): Promise<OperationResult> {
+    if (operation.do === "close") this.#open.delete(id);
+    return new Promise((resolve) => this.#node.operate(id, operation, resolve));
+  }
+
+  closeAll(): void {
+    for (const id of this.#open) void this.operate(id, { do: "close" });
+  }
 }
 
 function runToPromise<T>(steps: Steps<T>): Promise<Outcome<T>> {

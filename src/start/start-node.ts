@@ -6,6 +6,8 @@
 import { nativePackages } from "../../protocol/src/codec/native.ts";
 import type { Outcome } from "../../protocol/src/base/outcome.ts";
 import { need } from "../../protocol/src/base/outcome.ts";
+import { bootstrapAddress } from "../../protocol/src/base/bootstrap-address.ts";
+import { isLoopback } from "../base/loopback.ts";
 import { StartRefused } from "../base/start-refused.ts";
 import { nodeIdIn } from "../../protocol/src/base/node-certificate.ts";
 import type { NodeTls } from "../../protocol/src/base/tls-settings.ts";
@@ -17,6 +19,7 @@ import type { HttpThread } from "../http/thread.ts";
 import { backgroundSockets, tcpSockets } from "../net/sockets.ts";
 import type { BrokerSettings } from "../config/broker-config.ts";
 import { knowsClients } from "../config/listener-security.ts";
+import { reachableHost } from "../node/listener-port.ts";
 import type { NodeOptions, Opened, Refused } from "../node/node.ts";
 import { Node } from "../node/node.ts";
 import type { Clock, Logger, SocketAddress, Threads } from "../runtime/ports.ts";
@@ -54,6 +57,8 @@ export type RunningNode = {
   readonly address: SocketAddress;
   /** Address of the HTTP endpoint, or null if it's off. */
   readonly http: SocketAddress | null;
+  /** Address of the console for a browser on this machine, or null if it's off. */
+  readonly consoleUrl: string | null;
   /** Rejects if the worker doesn't reply. */
   query<K extends NodeQuery>(
     name: K,
@@ -109,6 +114,7 @@ async function startLocked(
   const log = await createLog(options.log, { nodeId: config.nodeId });
   for (const doubt of await listenerWarnings(config)) log.write("warn", doubt, {});
   warnOfOpenListener(config, log);
+  warnOfOpenApi(config, log);
   const nodeTls = await nodeTlsOf(config);
   if (nodeTls?.isNamed !== true) warnOfUnidentifiedNodes(config, log);
   const threads = threading.threads(log);
@@ -154,6 +160,7 @@ async function startLocked(
   return {
     address: opened.address,
     http: http?.address ?? null,
+    consoleUrl: consoleUrlOf(config, http),
     async query<K extends NodeQuery>(name: K, args: WorkerRequests[K]["args"]) {
       type Reply = Outcome<WorkerRequests[K]["reply"]>;
       return need(await new Promise<Reply>((resolve) => node.query(name, args, resolve)));
@@ -177,6 +184,25 @@ async function startHttp(
   if (config.http === null) return null;
   const { answerHttp } = await import("./answer-http.ts");
   return await answerHttp(config, config.http, node, log, isBackground);
+}
+
+function consoleUrlOf({ http: settings }: BrokerSettings, http: HttpThread | null): string | null {
+  if (!settings?.api || http === null) return null;
+  const { host, port } = http.address;
+  const address = bootstrapAddress({ host: reachableHost(host), port });
+  return `${settings.tls === null ? "http" : "https"}://${address}/console/`;
+}
+
+function warnOfOpenApi({ http }: BrokerSettings, log: Logger): void {
+  if (!http?.api || isLoopback(http.host)) return;
+  const where = { host: http.host, port: http.port };
+  if (http.api.anonymous !== null) {
+    log.write("warn", "the REST API and the console need no login on this address", where);
+  } else if (http.tls === null) {
+    const event =
+      "the REST API gets passwords and tokens without encryption; set gofka.http.tls.listener";
+    log.write("warn", event, where);
+  }
 }
 
 function clockOf({ isBackground }: StartNodeOptions): Clock {

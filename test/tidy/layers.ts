@@ -154,8 +154,25 @@ export const layers: readonly Layer[] = [
       "type src/node/health.ts",
       "type src/node/node-report.ts",
       "type src/runtime",
+      "type src/actors",
+      "type src/config/api-config.ts",
     ],
-    node("fs", "http", "net", "os", "worker_threads", "zlib"),
+    node("fs", "http", "net", "os", "stream", "tls", "worker_threads", "zlib"),
+  ),
+  // Connects the REST API to its node, on the API thread.
+  layer(
+    "src/http/api",
+    [
+      ...base,
+      publicClient,
+      "src/rest",
+      "src/actors/internal-link/messages.ts",
+      "src/config/principal-rules.ts",
+      "type src/config/api-config.ts",
+      "type src/http",
+      "type src/runtime",
+    ],
+    node("crypto", "stream"),
   ),
   // These three are clients of a cluster, and use only what `gofka/client` exports.
   layer("src/records", [sharedBase, publicClient], node("buffer"), ["avsc", "protobufjs", "re2js"]),

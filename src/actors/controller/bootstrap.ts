@@ -224,11 +224,13 @@ export function brokerOf(
             },
           ],
     ),
-    features: [...supportedFeatures, epochMarks, internalConnections].map(({ name, minVersion, maxVersion }) => ({
-      name,
-      minSupportedVersion: minVersion,
-      maxSupportedVersion: name === GOFKA_VERSION ? latestGofkaVersionOf(config) : maxVersion,
-    })),
+    features: [...supportedFeatures, epochMarks, internalConnections].map(
+      ({ name, minVersion, maxVersion }) => ({
+        name,
+        minSupportedVersion: minVersion,
+        maxSupportedVersion: name === GOFKA_VERSION ? latestGofkaVersionOf(config) : maxVersion,
+      }),
+    ),
     rack: config.rack,
     fenced: config.quorum.listen !== null,
     inControlledShutdown: false,

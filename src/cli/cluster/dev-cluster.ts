@@ -2,6 +2,7 @@
 
 import { isStartRefused, StartRefused } from "../../base/start-refused.ts";
 import type { LogLevel } from "../../runtime/ports.ts";
+import { consoleUrlOf } from "./node-process.ts";
 import { readPlan } from "./plan.ts";
 import { GofkaCluster } from "./running-cluster.ts";
 import { startEmbedded } from "../embedded-node.ts";
@@ -22,6 +23,8 @@ export type DevPlan = {
 
 export type DevCluster = {
   readonly bootstrapServers: string;
+  /** Null if the console is off. */
+  readonly consoleUrl: string | null;
   /** Port of the first node. */
   readonly port: number;
   /** The default port was in use, so a later one was chosen. */
@@ -83,6 +86,7 @@ async function startOne(plan: DevPlan, port: number): Promise<Started> {
   const { port: reached } = node.address;
   return {
     bootstrapServers: `localhost:${reached}`,
+    consoleUrl: node.consoleUrl,
     port: reached,
     stop: async () => void (await node.stop(STOP_WITHIN_MS)),
   };
@@ -97,6 +101,7 @@ async function startSeveral(plan: DevPlan, port: number): Promise<Started> {
   const cluster = await GofkaCluster.start({ ...options, keepAlive: true }, { firstPort, isOpen });
   return {
     bootstrapServers: cluster.bootstrapServers,
+    consoleUrl: consoleUrlOf(cluster.directory, 1),
     port: Number(cluster.nodes[0]?.bootstrapServers.split(":").at(-1)),
     stop: async () => await cluster.stop(),
   };

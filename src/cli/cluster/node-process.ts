@@ -82,6 +82,14 @@ async function untilReady(
   }
 }
 
+/** Returns the console address that the node printed before its latest ready line, or null. */
+export function consoleUrlOf(folder: string, nodeId: number): string | null {
+  const lines = textFrom(logOf(folder, nodeId), 0).matchAll(
+    /^Console: (\S+)$|^Gofka \S+ ready at/gm,
+  );
+  return [...lines].at(-2)?.[1] ?? null;
+}
+
 /** Reads the file from byte `from` to its end. */
 export function textFrom(path: string, from: number): string {
   const file = openSync(path, "r");

@@ -4,7 +4,7 @@ import { createRequire } from "node:module";
 import { monotonicMs, pause } from "../../../protocol/src/base/timers.ts";
 import { createTopics, describeTopics } from "../../../clients/node/src/admin/topics.ts";
 import { NODES_MAX } from "../cluster/plan.ts";
-import type { DevPlan } from "../cluster/dev-cluster.ts";
+import type { DevCluster, DevPlan } from "../cluster/dev-cluster.ts";
 import { startDevCluster } from "../cluster/dev-cluster.ts";
 import { Shutdown } from "../signals.ts";
 import { connectWith } from "../frame/connect.ts";
@@ -49,6 +49,7 @@ export const command = verb({
         "address to advertise to clients, such as a published container port; implies --open",
       value: "HOST[:PORT]",
     },
+    "--no-console": { description: "don't serve the web console and the REST API" },
     "--set": {
       description: "set a server.properties setting",
       value: "KEY=VALUE",
@@ -71,7 +72,7 @@ For production, use gofka start.`,
     try {
       shutdown.ready();
       await create(topics, running.bootstrapServers, plan.nodes);
-      terminal.write(screen(plan, topics, running.bootstrapServers));
+      terminal.write(screen(plan, topics, running));
       if (running.isNext) say(`port 9092 is in use; using ${running.port} instead`);
       // The cause of a failure has already been logged.
       return (await shutdown.requested) === "failed" ? ExitCode.FAILED : ExitCode.OK;
@@ -96,7 +97,10 @@ function planOf(args: Args, onFailed: () => void): DevPlan {
     dataDir: args.text("--data-dir"),
     isOpen: args.has("--open") || advertise !== undefined,
     advertised: advertise === undefined ? undefined : addressOf(advertise, port ?? 9092),
-    settings: Object.fromEntries(args.pairs("--set")),
+    settings: {
+      ...(args.has("--no-console") ? { "gofka.http.api": "false" } : { "gofka.http.port": "0" }),
+      ...Object.fromEntries(args.pairs("--set")),
+    },
     logLevel: logLevels.find((level) => level === args.text("--log-level")) ?? "warn",
     onFailed,
   };
@@ -155,7 +159,8 @@ async function untilServed(names: readonly string[], server: string): Promise<vo
   }
 }
 
-function screen(plan: DevPlan, topics: readonly WantedTopic[], servers: string): string {
+function screen(plan: DevPlan, topics: readonly WantedTopic[], running: DevCluster): string {
+  const { bootstrapServers: servers, consoleUrl } = running;
   const { version } = createRequire(import.meta.url)("gofka/package.json") as { version: string };
   const [first] = topics;
   const topic = first?.topic ?? "greetings";
@@ -163,8 +168,9 @@ function screen(plan: DevPlan, topics: readonly WantedTopic[], servers: string):
   const nodes = plan.nodes === 1 ? "" : ` of ${plan.nodes} nodes`;
   const at = servers === "localhost:9092" ? "" : ` -b ${servers.split(",")[0]}`;
   const listed = topics.map((each) => `  topic ${each.topic}, partitions: ${each.partitions}\n`);
+  const link = consoleUrl === null ? "" : `\n  Console: ${consoleUrl}\n`;
   return `Gofka ${version}${nodes} ready at ${servers}, data ${where}
-${listed.join("")}
+${listed.join("")}${link}
   echo hello | npx gofka produce ${topic}${at}
   npx gofka consume ${topic}${at}
 
