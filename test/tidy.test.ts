@@ -132,6 +132,7 @@ const plants: Readonly<Record<keyof typeof rules, readonly Plant[]>> = {
   "no any outside the schema compiler": [
     containing("src/base/a.ts", "export const a: any = 1;"),
     containing("src/base/a.ts", "export const a = b as any;"),
+    containing("console/src/a.tsx", "const a = [<b>It's</b>, <i c={d} />, e as any];"),
     containing("test/a.test.ts", "const a = new Map<string, any>();"),
     containing("test/a.test.ts", "const a = (b: string, c: any[]) => 1;"),
   ],

@@ -35,7 +35,7 @@ function hasCode(source: string): boolean {
 function unloaded(loaded: readonly FileLines[]): FileLines[] {
   const known = new Set(loaded.map(({ path }) => path));
   return repositoryFiles(root)
-    .filter(isSource)
+    .filter((path) => isSource(path) && !within(path, "console")) // The console runs in a browser.
     .map((path) => join(root, path))
     .filter((path) => !known.has(path))
     .map((path) => ({ path, source: readFileSync(path, "utf8") }))

@@ -18,7 +18,7 @@ const inOwnFolder = (folder: string): Product => ({
 
 export const products: readonly Product[] = [
   { folder: "src", source: "src", tests: "test" },
-  ...["protocol", "clients/node", "clients/streams", "simulator"].map(inOwnFolder),
+  ...["protocol", "clients/node", "clients/streams", "console", "simulator"].map(inOwnFolder),
 ];
 
 /** Returns true if `path` is `place` or lies below it. Both are relative to the repository. */
@@ -33,5 +33,5 @@ export const isTest = (path: string): boolean => products.some(({ tests }) => wi
 
 /** Lists all TypeScript files but the docs' examples. Git finds them, so no new folder is missed. */
 export function repositoryFiles(root: string): readonly string[] {
-  return workingFiles(root, "*.ts", ":!docs").toSorted();
+  return workingFiles(root, "*.ts", "*.tsx", ":!docs").toSorted();
 }

@@ -8,6 +8,7 @@ import type { AddressInfo } from "node:net";
 import { Kafka } from "../../clients/node/src/index.ts";
 import type { GofkaOptions } from "../../src/library/index.ts";
 import { Gofka } from "../../src/library/index.ts";
+import type { ApiOptions } from "../../src/rest/app.ts";
 import { createApi } from "../../src/rest/app.ts";
 import type { Cluster } from "../../src/rest/cluster.ts";
 
@@ -24,14 +25,22 @@ export function openCluster(brokers: string, overrides: Partial<Cluster> = {}): 
   };
 }
 
-export async function serveApi(...clusters: readonly Cluster[]) {
+const consoleFiles = async () => (await import("../../console/bundle.ts")).bundleConsole();
+
+export function serveApi(...clusters: readonly Cluster[]) {
+  return serveApiWith({ clusters });
+}
+
+/** Serves the console too. `port` lets a test start a server again at the same address. */
+export async function serveApiWith(options: Omit<ApiOptions, "onFailure">, port = 0) {
+  const { clusters } = options;
   const failures: unknown[] = [];
   const onFailure = (error: unknown): void => {
     console.error(error);
     failures.push(error);
   };
-  const api = await createApi({ clusters, onFailure, checksResponses: true });
-  const server = createServer(api.handle).listen(0, "127.0.0.1");
+  const api = await createApi({ onFailure, consoleFiles, checksResponses: true, ...options });
+  const server = createServer(api.handle).listen(port, "127.0.0.1");
   await once(server, "listening");
   const url = `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
   const clusterUrl = `${url}/v3/clusters/${clusters[0]!.name}`;

@@ -95,7 +95,7 @@ const commentedOutCode = new RegExp(
   ].join("|"),
 );
 const kebabCase =
-  /^(?:[a-z0-9]+(?:-[a-z0-9]+)*\/)*[a-z0-9]+(?:-[a-z0-9]+)*(?:(?:\.long)?\.test|\.contract|\.d)?\.ts$/;
+  /^(?:[a-z0-9]+(?:-[a-z0-9]+)*\/)*[a-z0-9]+(?:-[a-z0-9]+)*(?:(?:\.long)?\.test|\.contract|\.d)?\.tsx?$/;
 
 export const rules: Readonly<Record<string, Rule>> = {
   "imports follow the layer table": (tree) =>

@@ -26,6 +26,12 @@ type Mode = "code" | "line" | "block" | '"' | "'" | "`" | "regex";
 /** A slash after one of these starts a regular expression, not a division. */
 const beforeRegex = /(?:^|[(,=:[!&|?{};+\-*%<>~^]|\b(?:return|typeof|case|in|of|yield|await))$/;
 
+/** Returns true for the slash of `</a>` or `<a />`, and for an apostrophe in text. */
+function isJsxPunctuation(text: string, at: number): boolean {
+  if (text[at] === "/") return text[at - 1] === "<" || text[at + 1] === ">";
+  return text[at] === "'" && /[\w}>]/.test(text[at - 1] ?? "");
+}
+
 /** Blanks comments and literals in one pass. Template placeholders count as code. */
 class Blanker {
   readonly code: string[] = [];
@@ -36,7 +42,10 @@ class Blanker {
   private braces = 0;
   private inClass = false;
 
-  constructor(text: string) {
+  private readonly hasJsx: boolean;
+
+  constructor(text: string, hasJsx: boolean) {
+    this.hasJsx = hasJsx;
     for (let at = 0; at < text.length; at++) at += this.take(text, at);
   }
 
@@ -73,6 +82,7 @@ class Blanker {
       return 1;
     }
     this.put(char, true, false);
+    if (this.hasJsx && isJsxPunctuation(text, at)) return 0;
     if (char === '"' || char === "'" || char === "`") this.mode = char;
     else if (char === "/" && beforeRegex.test(this.codeBefore(text, at))) this.mode = "regex";
     else if (char === "{") this.braces++;
@@ -98,6 +108,8 @@ class Blanker {
       this.mode = "code";
       return 1;
     }
+    // A quote or slash in JSX text has no partner.
+    if (this.hasJsx && char === "\n" && this.mode !== "`") this.mode = "code";
     if (this.mode === "regex") {
       if (char === "[") this.inClass = true;
       if (char === "]") this.inClass = false;
@@ -136,7 +148,7 @@ function findImports(text: string, code: string): Import[] {
 }
 
 export function readSource(path: string, text: string): Source {
-  const blanked = new Blanker(text);
+  const blanked = new Blanker(text, path.endsWith(".tsx"));
   const code = blanked.code.join("");
   return {
     path,

@@ -29,6 +29,7 @@ export const stages: readonly (readonly Step[])[] = [
     { name: "format", command: ["oxfmt", "--check"] },
     { name: "lint", command: ["oxlint", "--type-aware", "--deny-warnings"] },
     { name: "types", command: ["tsc", "--noEmit"] },
+    { name: "types of the console", command: ["tsc", "--project", "console"] },
     {
       name: "house rules",
       command: ["node", "--test", "--test-reporter=dot", "test/tidy.test.ts"],

@@ -1,0 +1,112 @@
+// The bar above every screen: the cluster, the search, the user and their preferences.
+
+import { useId } from "preact/hooks";
+import { clusterHref, navigate, segments } from "../address/location.ts";
+import type { SessionCluster } from "../api/operations.ts";
+import { call, Button, Choices, Icon, Name, SelectField, session, Tag } from "../kit/index.ts";
+import { theme, timeZone } from "../kit/preferences.ts";
+import { isSearchOpen } from "./shortcuts.ts";
+
+type Props = { readonly cluster: SessionCluster };
+
+const localZone = (): string => new Intl.DateTimeFormat().resolvedOptions().timeZone;
+
+function ClusterChoice({ cluster }: Props) {
+  const { clusters } = session.value!;
+  if (clusters.length === 1) return <b class="clip">{cluster.name}</b>;
+  return (
+    <SelectField
+      label="Cluster"
+      hidesLabel
+      value={cluster.name}
+      options={clusters.map(
+        ({ name, is_reachable }) => [name, is_reachable ? name : `${name} (unreachable)`] as const,
+      )}
+      onChange={(name) => navigate(clusterHref(name, segments.value.slice(0, 1)))}
+    />
+  );
+}
+
+async function signOut({ name }: SessionCluster): Promise<void> {
+  await call("signOut", { cluster: name });
+  // A new page keeps nothing that the user was allowed to see.
+  location.reload();
+}
+
+function Preferences() {
+  const id = useId();
+  return (
+    <>
+      <button
+        type="button"
+        class="button quiet square"
+        aria-label="Preferences"
+        title="Preferences"
+        popovertarget={id}
+      >
+        <Icon name="settings" />
+      </button>
+      <div id={id} popover="auto" class="menu">
+        <div class="stack">
+          <div class="field">
+            <span class="dim small">Theme</span>
+            <Choices
+              label="Theme"
+              value={theme.value}
+              options={[
+                ["system", "System"],
+                ["light", "Light"],
+                ["dark", "Dark"],
+              ]}
+              onChange={(value) => (theme.value = value)}
+            />
+          </div>
+          <div class="field">
+            <span class="dim small">Times</span>
+            <Choices
+              label="Times"
+              value={timeZone.value}
+              options={[
+                ["local", "Local time"],
+                ["utc", "UTC"],
+              ]}
+              onChange={(value) => (timeZone.value = value)}
+            />
+          </div>
+        </div>
+      </div>
+    </>
+  );
+}
+
+export function TopBar({ cluster }: Props) {
+  return (
+    <header class="top">
+      <ClusterChoice cluster={cluster} />
+      {cluster.is_read_only && <Tag>Read-only</Tag>}
+      <button
+        type="button"
+        class="find"
+        aria-keyshortcuts="/ Control+K"
+        onClick={() => (isSearchOpen.value = true)}
+      >
+        <Icon name="search" />
+        <span class="clip">Search</span>
+        <kbd aria-hidden="true">/</kbd>
+      </button>
+      <span class="spacer" />
+      <span class="dim small zone">{timeZone.value === "utc" ? "UTC" : localZone()}</span>
+      {cluster.principal !== null && cluster.principal !== "User:ANONYMOUS" && (
+        <span class="dim clip hide-small">
+          <Name>{cluster.principal}</Name>
+        </span>
+      )}
+      {cluster.can_sign_out && (
+        <Button kind="quiet" onClick={() => signOut(cluster)}>
+          Sign out
+        </Button>
+      )}
+      <Preferences />
+    </header>
+  );
+}

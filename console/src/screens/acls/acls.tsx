@@ -1,0 +1,7 @@
+// The screen "ACLs".
+
+import { PageHeader } from "../../kit/index.ts";
+
+export function AclsScreen() {
+  return <PageHeader title="ACLs" />;
+}

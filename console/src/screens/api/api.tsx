@@ -1,0 +1,7 @@
+// The screen "API".
+
+import { PageHeader } from "../../kit/index.ts";
+
+export function ApiScreen() {
+  return <PageHeader title="API" />;
+}

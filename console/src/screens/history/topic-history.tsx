@@ -1,0 +1,5 @@
+// A topic's History tab.
+
+export function TopicHistoryTab(_: { readonly topic: string }) {
+  return null;
+}

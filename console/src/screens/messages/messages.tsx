@@ -1,0 +1,5 @@
+// A topic's Messages tab.
+
+export function MessagesTab(_: { readonly topic: string }) {
+  return null;
+}

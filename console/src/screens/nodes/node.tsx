@@ -1,0 +1,7 @@
+// The screen "Node".
+
+import { PageHeader } from "../../kit/index.ts";
+
+export function NodeScreen() {
+  return <PageHeader title="Node" />;
+}

@@ -1,0 +1,7 @@
+// The screen "Nodes".
+
+import { PageHeader } from "../../kit/index.ts";
+
+export function NodesScreen() {
+  return <PageHeader title="Nodes" />;
+}

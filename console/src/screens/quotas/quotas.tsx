@@ -1,0 +1,7 @@
+// The screen "Quotas".
+
+import { PageHeader } from "../../kit/index.ts";
+
+export function QuotasScreen() {
+  return <PageHeader title="Quotas" />;
+}

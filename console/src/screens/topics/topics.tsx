@@ -1,0 +1,7 @@
+// The screen "Topics".
+
+import { PageHeader } from "../../kit/index.ts";
+
+export function TopicsScreen() {
+  return <PageHeader title="Topics" />;
+}

@@ -1,0 +1,7 @@
+// The screen "Transactions".
+
+import { PageHeader } from "../../kit/index.ts";
+
+export function TransactionsScreen() {
+  return <PageHeader title="Transactions" />;
+}

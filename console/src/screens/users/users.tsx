@@ -1,0 +1,7 @@
+// The screen "Users".
+
+import { PageHeader } from "../../kit/index.ts";
+
+export function UsersScreen() {
+  return <PageHeader title="Users" />;
+}

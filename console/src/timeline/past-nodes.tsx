@@ -1,0 +1,7 @@
+// The screen "Nodes".
+
+import { PageHeader } from "../kit/index.ts";
+
+export function PastNodes() {
+  return <PageHeader title="Nodes" />;
+}

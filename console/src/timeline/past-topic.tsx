@@ -1,0 +1,7 @@
+// The screen "Topic".
+
+import { PageHeader } from "../kit/index.ts";
+
+export function PastTopic() {
+  return <PageHeader title="Topic" />;
+}
