@@ -8,6 +8,7 @@ import type {
   SettingChanged,
 } from "../../protocol/src/kafka/history-event.ts";
 import { rangesOf } from "../../protocol/src/kafka/history-event.ts";
+import { isInternalTopic } from "../metadata/topic-names.ts";
 import { numbersIn } from "./past-state.ts";
 import { counted, namesInLine, spanText } from "./text.ts";
 
@@ -25,6 +26,11 @@ export function subjectOf(event: HistoryEvent): string {
     default:
       return event.group;
   }
+}
+
+export function isInternal(event: HistoryEvent): boolean {
+  if (event.what === "partitions") return isInternalTopic(event.topic);
+  return event.what === "setting" && event.of === "topic" && isInternalTopic(event.name);
 }
 
 export function sentenceOf(event: HistoryEvent): string {

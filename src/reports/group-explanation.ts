@@ -236,17 +236,29 @@ function adviceFor(facts: Facts): string[] {
 /** A group that is at most this many seconds behind is keeping up. */
 const FEW_SECONDS = 5;
 
+/** Returns the average number of records that the group reads per second. */
+export function readRateOf({ span, values: { read = [] } }: Curves): number {
+  const reads = read.flatMap((value) => value ?? []);
+  return (
+    reads.reduce((sum, value) => sum + value, 0) /
+    (reads.length || 1) /
+    (spans[span].stepMs / 1_000)
+  );
+}
+
+export function isKeepingUp(lag: number, curves: Curves): boolean {
+  return lag <= readRateOf(curves) * FEW_SECONDS;
+}
+
 export function lagSentences(curves: Curves | undefined): readonly string[] {
-  const { lag = [], read = [] } = curves?.values ?? {};
+  const { lag = [] } = curves?.values ?? {};
   const known = lag.flatMap((value, at) => (value === null ? [] : [{ value, at }]));
   const [first, last] = [known[0], known.at(-1)];
   if (curves === undefined || first === undefined || last === undefined || first === last)
     return [];
   const { stepMs } = spans[curves.span];
   const since = spanText((lag.length - first.at) * stepMs);
-  const reads = read.flatMap((value) => value ?? []);
-  const perSecond =
-    reads.reduce((sum, value) => sum + value, 0) / (reads.length || 1) / (stepMs / 1_000);
+  const perSecond = readRateOf(curves);
   const few = perSecond * FEW_SECONDS;
   const most = known.reduce((max, each) => (each.value > max.value ? each : max));
   if (most.value <= few) return [`It has kept up for the last ${since}.`];

@@ -27,6 +27,10 @@ export type HealthAdmin = Pick<
 export type ClusterHealth = {
   readonly brokers: number;
   readonly fenced: number;
+  /** Brokers that are fenced, or gone but still have replicas. */
+  readonly down: readonly number[];
+  /** Brokers that aren't fenced yet, but don't respond. */
+  readonly silent: readonly number[];
   readonly topics: readonly string[];
   readonly partitions: number;
   readonly offline: readonly string[];
@@ -38,10 +42,13 @@ export type ClusterHealth = {
   readonly warnings: readonly string[];
 };
 
-/** The two lookups whose cost grows with the number of topics. A caller that polls caches them. */
-export type TopicLookups = {
+/** Options for a caller that checks repeatedly. */
+export type HealthOptions = {
+  /** Cached versions of the two lookups whose cost grows with the number of topics. */
   readonly topics: () => Promise<readonly DescribedTopic[]>;
   readonly shortTopics: typeof shortTopics;
+  /** If false, the quorum and the disks are skipped. Each denied request would be audited. */
+  readonly mayDescribeCluster: boolean;
 };
 
 type Partition = DescribedPartition & { readonly name: string };
@@ -50,21 +57,25 @@ const RESPONSE_TIMEOUT_MS = 5_000;
 
 export async function checkClusterHealth(
   admin: HealthAdmin,
-  lookups: TopicLookups = { topics: () => admin.describeTopics(), shortTopics },
+  options: HealthOptions = {
+    topics: () => admin.describeTopics(),
+    shortTopics,
+    mayDescribeCluster: true,
+  },
 ): Promise<ClusterHealth> {
   const brief = admin.withTimeout(RESPONSE_TIMEOUT_MS);
   const [{ brokers }, topics, quorum] = await Promise.all([
     admin.describeBrokers(),
-    lookups.topics(),
-    quorumProblems(brief),
+    options.topics(),
+    options.mayDescribeCluster ? quorumProblems(brief) : [],
   ]);
   const fenced = brokers.filter(({ isFenced }) => isFenced);
   const unfenced = brokers.filter(({ isFenced }) => !isFenced).map(({ nodeId }) => nodeId);
   const silent = await silentBrokers(brief, unfenced);
   const serving = unfenced.filter((id) => !silent.some(({ nodeId }) => nodeId === id));
   const [disks, short] = await Promise.all([
-    diskProblems(brief, serving).catch(unanswered("disks")),
-    lookups.shortTopics(brief, topics, serving[0]).then(
+    options.mayDescribeCluster ? diskProblems(brief, serving).catch(unanswered("disks")) : [],
+    options.shortTopics(brief, topics, serving[0]).then(
       (found) => aboutShortTopics(found, brokers.length),
       (error: unknown) => ({ problems: unanswered("settings")(error), warnings: [] }),
     ),
@@ -86,6 +97,8 @@ export async function checkClusterHealth(
   return {
     brokers: serving.length,
     fenced: fenced.length,
+    down: [...fenced.map(({ nodeId }) => nodeId), ...gone].sort((a, b) => a - b),
+    silent: silent.map(({ nodeId }) => nodeId),
     topics: topics.map(({ name }) => name),
     ...{ ...counts, ...names, problems, warnings: short.warnings },
   };

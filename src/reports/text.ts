@@ -7,6 +7,11 @@ export function counted(count: number, what: string): string {
   return `${count} ${what}${count === 1 ? "" : "s"}`;
 }
 
+/** Turns a clause into a sentence, with a capital letter and a full stop. */
+export function asSentence(clause: string): string {
+  return `${clause.charAt(0).toUpperCase()}${clause.slice(1)}.`;
+}
+
 /** Lists the first `max` names and counts the rest. */
 export function namesInLine(names: readonly string[], max = 10): string {
   const rest = names.length - max;

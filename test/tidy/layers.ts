@@ -185,6 +185,7 @@ export const layers: readonly Layer[] = [
     `${kafka}/curves.ts`,
     "src/metadata/features.ts",
     "src/metadata/replicas.ts",
+    "src/metadata/topic-names.ts",
     "src/storage/data-directory/disk-reserve.ts",
   ]),
 

@@ -83,6 +83,25 @@ export type ResetOffsetsRequest = { readonly offsets: ReadonlyArray<{ readonly t
 export type DeleteOffsetsRequest = { readonly topic_names: ReadonlyArray<string> };
 export type SearchResult = { readonly type: "topic" | "group" | "node" | "user" | "transaction"; readonly name: string; readonly detail: string };
 export type SearchResultList = { readonly kind: "SearchResultList"; readonly data: ReadonlyArray<SearchResult>; readonly total_size: number; readonly notices: ReadonlyArray<ListNotice> };
+export type LaggingGroup = { readonly consumer_group_id: string; readonly topic_names: ReadonlyArray<string>; readonly member_count: number; readonly lag: number; readonly backlog_ms: number | null; readonly lag_series: ReadonlyArray<number | null>; readonly reason: string };
+export type Change = { readonly type: "topics" | "partitions" | "settings" | "nodes" | "groups"; readonly severity: "info" | "warn" | "bad"; readonly from_ms: number; readonly to_ms: number; readonly subject: string; readonly sentence: string; readonly because: string | null; readonly by: string | null; readonly topic_name: string | null; readonly consumer_group_id: string | null; readonly broker_id: number | null; readonly event_count: number; readonly events: ReadonlyArray<{ readonly at_ms: number; readonly subject: string; readonly sentence: string }> };
+export type GofkaOverview = { readonly kind: "GofkaOverview"; readonly as_of_ms: number; readonly status: "ok" | "warn" | "bad"; readonly headline: string; readonly advice: string | null; readonly problems: ReadonlyArray<string>; readonly warnings: ReadonlyArray<string>; readonly hidden: ReadonlyArray<string>; readonly has_history: boolean; readonly bootstrap_servers: string; readonly broker_count: number; readonly serving_broker_count: number; readonly topic_count: number; readonly partition_count: number; readonly group_count: number | null; readonly stored_bytes: number | null; readonly records_per_second: ReadonlyArray<number | null>; readonly lagging_groups: ReadonlyArray<LaggingGroup> | null; readonly changes: ReadonlyArray<Change> };
+export type ChangeNotice = { readonly at_ms: number; readonly is_reachable: boolean; readonly changed: ReadonlyArray<"topics" | "groups" | "nodes" | "settings"> };
+export type GofkaChangeList = { readonly kind: "GofkaChangeList"; readonly metadata: ListMetadata; readonly data: ReadonlyArray<Change>; readonly complete_since_ms: number | null; readonly is_cut: boolean; readonly missing_broker_ids: ReadonlyArray<number> };
+export type TimelineMark = { readonly at_ms: number; readonly severity: "info" | "warn" | "bad"; readonly count: number; readonly sentence: string };
+export type GofkaTimeline = { readonly kind: "GofkaTimeline"; readonly from_ms: number; readonly to_ms: number; readonly marks: ReadonlyArray<TimelineMark>; readonly complete_since_ms: number | null; readonly is_cut: boolean; readonly missing_broker_ids: ReadonlyArray<number> };
+export type PastNode = { readonly broker_id: number; readonly state: "starting" | "serving" | "away"; readonly since_ms: number | null; readonly because: string | null };
+export type HistoryCoverage = { readonly since_ms: number | null; readonly gap: string | null };
+export type PastPartition = { readonly topic_name: string; readonly partition_id: number; readonly leader_id: number | null; readonly replica_ids: ReadonlyArray<number>; readonly in_sync_ids: ReadonlyArray<number>; readonly since_ms: number | null; readonly because: string | null };
+export type PastPartitions = { readonly topic_count: number; readonly partition_count: number; readonly offline_count: number; readonly under_replicated_count: number; readonly brokers: ReadonlyArray<{ readonly broker_id: number; readonly leader_count: number; readonly replica_count: number }>; readonly troubled: ReadonlyArray<PastPartition> };
+export type GofkaClusterMoment = { readonly kind: "GofkaClusterMoment"; readonly at_ms: number; readonly controller_id: number | null; readonly nodes: ReadonlyArray<PastNode> | null; readonly nodes_coverage: HistoryCoverage; readonly partitions: PastPartitions | null; readonly partitions_coverage: HistoryCoverage };
+export type PastSetting = { readonly name: string; readonly value: string | null; readonly current_value: string | null; readonly since_ms: number | null; readonly by: string | null };
+export type GofkaTopicMoment = { readonly kind: "GofkaTopicMoment"; readonly at_ms: number; readonly partitions: ReadonlyArray<PastPartition> | null; readonly partitions_coverage: HistoryCoverage; readonly settings: ReadonlyArray<PastSetting> | null; readonly settings_coverage: HistoryCoverage };
+export type PastMember = { readonly consumer_id: string; readonly client_id: string; readonly host: string; readonly instance_id: string | null; readonly topics: ReadonlyArray<{ readonly topic_name: string; readonly partitions: string }> };
+export type GofkaGroupMoment = { readonly kind: "GofkaGroupMoment"; readonly at_ms: number; readonly rebalance_cause: string | null; readonly assigned_ms: number | null; readonly generation: number | null; readonly lag: number | null; readonly members: ReadonlyArray<PastMember> | null; readonly members_coverage: HistoryCoverage; readonly hides_topics: boolean };
+export type GofkaSeries = { readonly kind: "GofkaSeries"; readonly span: "hour" | "day"; readonly step_ms: number; readonly until_ms: number | null; readonly records_per_second: ReadonlyArray<number | null>; readonly bytes: ReadonlyArray<number | null>; readonly lag: ReadonlyArray<number | null>; readonly read_per_second: ReadonlyArray<number | null> };
+export type RebalanceEpisode = { readonly from_ms: number; readonly to_ms: number; readonly rebalance_count: number; readonly sentences: ReadonlyArray<string>; readonly advice: ReadonlyArray<string> };
+export type GofkaGroupExplanation = { readonly kind: "GofkaGroupExplanation"; readonly lag_sentence: string | null; readonly episodes: ReadonlyArray<RebalanceEpisode>; readonly complete_since_ms: number | null; readonly missing_broker_ids: ReadonlyArray<number> };
 export type NodeDirectory = { readonly path: string; readonly error: string | null; readonly is_cordoned: boolean; readonly size_bytes: number | null; readonly volume_bytes: number | null; readonly free_bytes: number | null; readonly largest_replicas: ReadonlyArray<{ readonly topic_name: string; readonly partition_id: number; readonly size_bytes: number }> };
 export type NodeSummary = { readonly node_id: number; readonly address: string | null; readonly rack: string | null; readonly is_fenced: boolean; readonly is_controller: boolean | null; readonly leader_count: number; readonly replica_count: number; readonly out_of_sync_count: number; readonly electable_count: number; readonly size_bytes: number | null; readonly directories: ReadonlyArray<NodeDirectory> | null };
 export type NodeSummaryList = { readonly kind: "NodeSummaryList"; readonly metadata: ListMetadata; readonly data: ReadonlyArray<NodeSummary> };
@@ -190,6 +209,15 @@ export type Operations = {
   resetOffsets: { parameters: { readonly cluster_id: string; readonly consumer_group_id: string }; body: ResetOffsetsRequest; response: undefined };
   deleteOffsets: { parameters: { readonly cluster_id: string; readonly consumer_group_id: string }; body: DeleteOffsetsRequest; response: undefined };
   search: { parameters: { readonly cluster_id: string; readonly q: string; readonly limit?: number | undefined }; body: undefined; response: SearchResultList };
+  getOverview: { parameters: { readonly cluster_id: string }; body: undefined; response: GofkaOverview };
+  watchChanges: { parameters: { readonly cluster_id: string }; body: undefined; response: ChangeNotice };
+  listChanges: { parameters: { readonly cluster_id: string; readonly topic_name?: string | undefined; readonly consumer_group_id?: string | undefined; readonly broker_id?: number | undefined; readonly type?: "topics" | "partitions" | "settings" | "nodes" | "groups" | undefined; readonly from_ms?: number | undefined; readonly to_ms?: number | undefined; readonly include_internal?: boolean | undefined; readonly search?: string | undefined; readonly sort?: "age" | "-age" | "subject" | "-subject" | undefined; readonly page_start?: number | undefined; readonly page_size?: number | undefined }; body: undefined; response: GofkaChangeList };
+  getTimeline: { parameters: { readonly cluster_id: string; readonly span_ms?: number | undefined; readonly to_ms?: number | undefined }; body: undefined; response: GofkaTimeline };
+  getClusterMoment: { parameters: { readonly cluster_id: string; readonly at_ms: number }; body: undefined; response: GofkaClusterMoment };
+  getTopicMoment: { parameters: { readonly cluster_id: string; readonly topic_name: string; readonly at_ms: number }; body: undefined; response: GofkaTopicMoment };
+  getGroupMoment: { parameters: { readonly cluster_id: string; readonly consumer_group_id: string; readonly at_ms: number }; body: undefined; response: GofkaGroupMoment };
+  getSeries: { parameters: { readonly cluster_id: string; readonly topic?: string | undefined; readonly group?: string | undefined; readonly span?: "hour" | "day" | undefined }; body: undefined; response: GofkaSeries };
+  explainGroup: { parameters: { readonly cluster_id: string; readonly consumer_group_id: string }; body: undefined; response: GofkaGroupExplanation };
   listNodeSummaries: { parameters: { readonly cluster_id: string; readonly search?: string | undefined; readonly sort?: "node_id" | "-node_id" | "rack" | "-rack" | "leader_count" | "-leader_count" | "replica_count" | "-replica_count" | "size_bytes" | "-size_bytes" | undefined; readonly page_start?: number | undefined; readonly page_size?: number | undefined }; body: undefined; response: NodeSummaryList };
   getNodeSummary: { parameters: { readonly cluster_id: string; readonly node_id: number }; body: undefined; response: NodeSummary };
   electPreferredLeaders: { parameters: { readonly cluster_id: string }; body: ElectLeadersRequest; response: LeaderElection };
@@ -285,6 +313,15 @@ export const operations = {
   resetOffsets: ["POST", "/v3/clusters/{cluster_id}/consumer-groups/{consumer_group_id}/offsets:reset"],
   deleteOffsets: ["POST", "/v3/clusters/{cluster_id}/consumer-groups/{consumer_group_id}/offsets:delete"],
   search: ["GET", "/v3/clusters/{cluster_id}/search"],
+  getOverview: ["GET", "/v3/clusters/{cluster_id}/overview"],
+  watchChanges: ["GET", "/v3/clusters/{cluster_id}/events"],
+  listChanges: ["GET", "/v3/clusters/{cluster_id}/history"],
+  getTimeline: ["GET", "/v3/clusters/{cluster_id}/timeline"],
+  getClusterMoment: ["GET", "/v3/clusters/{cluster_id}/moment"],
+  getTopicMoment: ["GET", "/v3/clusters/{cluster_id}/topics/{topic_name}/moment"],
+  getGroupMoment: ["GET", "/v3/clusters/{cluster_id}/consumer-groups/{consumer_group_id}/moment"],
+  getSeries: ["GET", "/v3/clusters/{cluster_id}/series"],
+  explainGroup: ["GET", "/v3/clusters/{cluster_id}/consumer-groups/{consumer_group_id}/explanation"],
   listNodeSummaries: ["GET", "/v3/clusters/{cluster_id}/node-summaries"],
   getNodeSummary: ["GET", "/v3/clusters/{cluster_id}/node-summaries/{node_id}"],
   electPreferredLeaders: ["POST", "/v3/clusters/{cluster_id}/leaders:elect"],

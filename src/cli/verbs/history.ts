@@ -3,7 +3,6 @@
 import { wallMs } from "../../../protocol/src/base/timers.ts";
 import { findHistory } from "../../../clients/node/src/admin/history.ts";
 import type { AdminRequests } from "../../../clients/node/src/admin/requests.ts";
-import { isInternalTopic } from "../../metadata/topic-names.ts";
 import type { CurveName, Curves } from "../../../protocol/src/kafka/curves.ts";
 import { spans } from "../../../protocol/src/kafka/curves.ts";
 import type { HistoryEvent } from "../../../protocol/src/kafka/history-event.ts";
@@ -13,6 +12,7 @@ import type { Args } from "../frame/given.ts";
 import { verb } from "../frame/verb.ts";
 import {
   byCause,
+  isInternal,
   reasonOf,
   sentenceOf,
   subjectOf,
@@ -121,11 +121,6 @@ async function ask(requests: AdminRequests, query: HistoryQuery) {
   const found = await findHistory(requests, query);
   if (found !== null) return found;
   throw new CommandError("history is only available from Gofka brokers");
-}
-
-function isInternal(event: HistoryEvent): boolean {
-  if (event.what === "partitions") return isInternalTopic(event.topic);
-  return event.what === "setting" && event.of === "topic" && isInternalTopic(event.name);
 }
 
 type TimeText = (ms: number) => string;

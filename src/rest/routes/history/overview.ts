@@ -1,0 +1,214 @@
+// The overview of a cluster: its health in one sentence, a few figures, the groups that are behind,
+// and the latest changes. It's built from the caller's catalog, so polling it stays cheap.
+
+import Type from "typebox";
+import type { Static } from "typebox";
+import { AclOperationTypes } from "../../../../clients/node/src/index.ts";
+import { monotonicMs, wallMs } from "../../../../protocol/src/base/timers.ts";
+import type { HealthOptions, ShortTopic } from "../../../reports/health.ts";
+import { checkClusterHealth, shortTopics } from "../../../reports/health.ts";
+import type { Curves } from "../../../reports/series.ts";
+import { perSecond, stepMsOf } from "../../../reports/series.ts";
+import { asSentence } from "../../../reports/text.ts";
+import { verdictOf } from "../../../reports/verdict.ts";
+import type { Caller } from "../../caller.ts";
+import { Catalog } from "../../catalog/catalog.ts";
+import { apiErrorOf } from "../../errors.ts";
+import { clusterRoute } from "../../route.ts";
+import { Long, nullable, oneOf } from "../../schemas.ts";
+import { askCurves } from "./ask-history.ts";
+import { ChangeData, changeData } from "./changes.ts";
+import { LaggingGroup, laggingGroups } from "./lagging-groups.ts";
+import { values } from "./series.ts";
+import type { Watched } from "./watcher.ts";
+import { Watcher } from "./watcher.ts";
+
+const CHANGES_SHOWN = 8;
+/** An overview is reused for this long per 1,000 partitions, unless something changes. */
+const REUSE_MS_PER_1000 = 160;
+/** Reading the settings of all topics is costly, so the rest grows with their number. */
+const SETTINGS_REST_MS = { min: 30_000, perTopic: 60 };
+/** With more topics, the overview doesn't wait for their settings. */
+const FEW_TOPICS = 200;
+
+const Sentences = (description: string) => Type.Array(Type.String(), { description });
+const Count = Type.Integer();
+
+const Overview = Type.Object(
+  {
+    kind: Type.Literal("GofkaOverview"),
+    as_of_ms: Long,
+    status: oneOf(["ok", "warn", "bad"]),
+    headline: Type.String(),
+    advice: nullable(Type.String()),
+    problems: Sentences("The findings of `gofka cluster health`."),
+    warnings: Sentences("Risks that may have been accepted."),
+    hidden: Sentences("Parts that are missing, and why."),
+    has_history: Type.Boolean({ description: "False for Apache Kafka." }),
+    bootstrap_servers: Type.String({
+      description: "The brokers' addresses, as this server sees them.",
+    }),
+    broker_count: Count,
+    serving_broker_count: Count,
+    topic_count: Type.Integer({ description: "Without internal topics." }),
+    partition_count: Type.Integer({ description: "Without internal topics." }),
+    group_count: nullable(Count),
+    stored_bytes: nullable(
+      Type.Integer({ description: "Size of all replicas. Null while loading or hidden." }),
+    ),
+    records_per_second: values(
+      "Records written in the last hour, in 10-second steps, oldest first.",
+    ),
+    lagging_groups: nullable(
+      Type.Array(LaggingGroup, { description: "Up to five. Null while loading." }),
+    ),
+    changes: Type.Array(ChangeData, { description: "The latest changes, newest first." }),
+  },
+  { title: "GofkaOverview" },
+);
+
+export const getOverview = clusterRoute(
+  {
+    id: "getOverview",
+    method: "GET",
+    path: "/overview",
+    tag: "History",
+    summary: "Get the cluster's health, key figures, lagging groups and latest changes",
+    response: Overview,
+  },
+  ({ caller }) => caller.state(Overviews).get(),
+);
+
+/** Builds a caller's overviews, and caches their costly parts. */
+class Overviews {
+  readonly #caller: Caller;
+  readonly #catalog: Catalog;
+  /** `versions` is the watcher's, as text. Times are monotonic. */
+  #last:
+    | { versions: string; untilMs: number; overview: Promise<Static<typeof Overview>> }
+    | undefined;
+  #short = { versions: "", untilMs: 0, topics: [] as readonly ShortTopic[] };
+  /** Time series of the current step, by group id. Null stands for the cluster. */
+  #curves = { step: 0, bySubject: new Map<string | null, Curves | undefined>() };
+
+  constructor(caller: Caller) {
+    this.#caller = caller;
+    this.#catalog = caller.state(Catalog);
+  }
+
+  async get(): Promise<Static<typeof Overview>> {
+    const watched = await this.#caller.state(Watcher).poll();
+    // A busy cluster always has some group that rebalances.
+    const versions = JSON.stringify({ ...watched.versions, groups: 0 });
+    if (this.#last?.versions !== versions || monotonicMs() > this.#last.untilMs) {
+      const last = { versions, untilMs: Infinity, overview: this.#build(watched, versions) };
+      this.#last = last;
+      last.overview.then(
+        ({ partition_count: count, lagging_groups: lagging }) =>
+          (last.untilMs =
+            lagging === null ? 0 : monotonicMs() + Math.floor(count / 1_000) * REUSE_MS_PER_1000),
+        () => (last.untilMs = 0),
+      );
+    }
+    const changes = watched.recent?.read().changes.slice(-CHANGES_SHOWN).reverse() ?? [];
+    return { ...(await this.#last.overview), changes: changes.map(changeData) };
+  }
+
+  close(): void {}
+
+  async #build({ cluster, recent }: Watched, versions: string): Promise<Static<typeof Overview>> {
+    const { admin } = this.#caller;
+    const [operations, known] = await Promise.all([
+      admin.describeClusterOperations(),
+      this.#catalog.topics.all(),
+    ]);
+    const mayDescribeCluster = operations.includes(AclOperationTypes.DESCRIBE);
+    const topics = [...known.values.values()];
+    const own = topics.filter(({ isInternal }) => !isInternal);
+    const curvesOf = async (group: string | null) =>
+      recent === null ? undefined : await this.#curvesOf(group);
+    const [health, { hidden, ...groups }, sizes, total] = await Promise.all([
+      checkClusterHealth(admin, {
+        topics: async () => topics,
+        shortTopics: (...args) => this.#shortTopics(versions, ...args),
+        mayDescribeCluster,
+      }),
+      this.#groups(curvesOf),
+      mayDescribeCluster ? this.#catalog.sizes.soon() : undefined,
+      curvesOf(null),
+    ]);
+    const denied =
+      "You need DESCRIBE on the cluster to see its disks, quorum and throughput. The figures cover only the topics and groups that you may describe.";
+    return {
+      ...{ kind: "GofkaOverview", as_of_ms: wallMs(), ...verdictOf(health) },
+      problems: health.problems.map(asSentence),
+      warnings: health.warnings.map(asSentence),
+      hidden: [...(mayDescribeCluster ? [] : [denied]), ...hidden],
+      has_history: recent !== null,
+      bootstrap_servers: cluster.brokers
+        .map(({ host, port }) => `${host.includes(":") ? `[${host}]` : host}:${port}`)
+        .join(),
+      broker_count: health.brokers + health.down.length + health.silent.length,
+      serving_broker_count: health.brokers,
+      topic_count: own.length,
+      partition_count: own.reduce((sum, { partitions }) => sum + partitions.length, 0),
+      stored_bytes:
+        sizes === undefined || sizes.asOfMs === null
+          ? null
+          : sizes.values.values().reduce((sum, { bytes }) => sum + bytes, 0),
+      records_per_second: perSecond(total, "records"),
+      ...groups,
+      changes: [],
+    };
+  }
+
+  /** The health is worth showing even if the groups can't be loaded. */
+  async #groups(curvesOf: (group: string) => Promise<Curves | undefined>) {
+    const { groups, lags } = this.#catalog;
+    const listed = await groups.soon();
+    const { asOfMs, error } = await lags.soon();
+    const failure = listed.error ?? error;
+    return {
+      group_count: listed.asOfMs === null ? null : listed.values.size,
+      lagging_groups: asOfMs === null ? null : await laggingGroups(lags, curvesOf),
+      hidden: failure === null ? [] : [`Some groups or their lag are missing: ${failure.message}`],
+    };
+  }
+
+  async #curvesOf(group: string | null): Promise<Curves | undefined> {
+    const step = Math.floor(wallMs() / stepMsOf("hour"));
+    if (this.#curves.step !== step) this.#curves = { step, bySubject: new Map() };
+    const { bySubject } = this.#curves;
+    if (!bySubject.has(group)) {
+      const subject = group === null ? { total: true } : { group };
+      bySubject.set(
+        group,
+        await askCurves(this.#caller.admin, { ...subject, curves: "hour" }).catch(orNothing),
+      );
+    }
+    return bySubject.get(group);
+  }
+
+  async #shortTopics(
+    versions: string,
+    ...args: Parameters<HealthOptions["shortTopics"]>
+  ): Promise<readonly ShortTopic[]> {
+    const { length: count } = args[1];
+    const short = this.#short;
+    const isFew = count <= FEW_TOPICS;
+    if (monotonicMs() < short.untilMs && !(isFew && versions !== short.versions))
+      return short.topics;
+    short.versions = versions;
+    short.untilMs =
+      monotonicMs() + Math.max(SETTINGS_REST_MS.min, count * SETTINGS_REST_MS.perTopic);
+    const loading = shortTopics(...args).then((topics) => (short.topics = topics));
+    if (isFew) return await loading;
+    // The previous result stays in place after a failure.
+    loading.catch(() => {});
+    return short.topics;
+  }
+}
+
+function orNothing(error: unknown): undefined {
+  if (apiErrorOf(error) === undefined) throw error;
+}

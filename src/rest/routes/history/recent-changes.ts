@@ -1,0 +1,69 @@
+// The newest changes of a cluster. Events arrive in overlapping batches. Only the latest ones are
+// condensed again for each batch, so the cost doesn't grow with the history.
+
+import type { HistoryEvent } from "../../../../clients/node/src/index.ts";
+import type { Change } from "../../../reports/changes.ts";
+import { changesOf } from "../../../reports/changes.ts";
+import { isInternal } from "../../../reports/event-sentences.ts";
+
+/** An event can arrive this long after a newer one, since the nodes' clocks differ. */
+export const OVERLAP_MS = 5_000;
+const OPEN_EVENTS_MAX = 1_000;
+const CHANGES_MAX = 2_000;
+
+export class RecentChanges {
+  #completeSinceMs: number | null;
+  #isCut: boolean;
+  #newestMs = 0;
+  /** The events within the overlap, by their JSON. */
+  readonly #seen = new Map<string, number>();
+  /** Changes that later events can no longer join. */
+  #closed: readonly Change[] = [];
+  #open: HistoryEvent[] = [];
+  #all: readonly Change[] | undefined;
+
+  constructor(completeSinceMs: number | null, isCut: boolean) {
+    this.#completeSinceMs = completeSinceMs;
+    this.#isCut = isCut;
+  }
+
+  /** Time of the newest event. */
+  get newestMs(): number {
+    return this.#newestMs;
+  }
+
+  /** The changes, oldest first. Internal topics are left out. */
+  read() {
+    this.#all ??= [...this.#closed, ...changesOf(this.#open)];
+    return { changes: this.#all, completeSinceMs: this.#completeSinceMs, isCut: this.#isCut };
+  }
+
+  /** Returns the events that are new. */
+  add(events: readonly HistoryEvent[]): readonly HistoryEvent[] {
+    const fresh = events.filter(
+      (event) => this.#seen.size === 0 || !this.#seen.has(JSON.stringify(event)),
+    );
+    if (fresh.length === 0) return fresh;
+    this.#newestMs = Math.max(this.#newestMs, fresh.at(-1)!.atMs);
+    const oldestMs = this.#newestMs - OVERLAP_MS;
+    for (const [key, atMs] of this.#seen) if (atMs < oldestMs) this.#seen.delete(key);
+    for (const event of fresh)
+      if (event.atMs >= oldestMs) this.#seen.set(JSON.stringify(event), event.atMs);
+    if (!this.#isCut) this.#completeSinceMs ??= fresh[0]!.atMs;
+    if (this.#open.length > OPEN_EVENTS_MAX) this.#close();
+    this.#open = [...this.#open, ...fresh.filter((event) => !isInternal(event))].sort(
+      (a, b) => a.atMs - b.atMs,
+    );
+    this.#all = undefined;
+    return fresh;
+  }
+
+  #close(): void {
+    const { changes } = this.read();
+    this.#closed = changes.slice(-CHANGES_MAX);
+    this.#open = [];
+    if (changes.length <= CHANGES_MAX) return;
+    this.#isCut = true;
+    this.#completeSinceMs = changes.at(-CHANGES_MAX - 1)!.toMs + 1;
+  }
+}
