@@ -12,6 +12,7 @@ import type { ConsumerOptions } from "./api/consumer-options.ts";
 import { checkConsumerOptions } from "./api/consumer-options.ts";
 import { KafkaConsumer } from "./api/kafka-consumer.ts";
 import { KafkaProducer } from "./api/kafka-producer.ts";
+import { KafkaReader } from "./api/kafka-reader.ts";
 import type { ProducerOptions } from "./api/producer-options.ts";
 import { checkProducerOptions } from "./api/producer-options.ts";
 import { Session } from "./api/session.ts";
@@ -58,6 +59,11 @@ export class Kafka {
   consumer(options: ConsumerOptions): KafkaConsumer {
     checkConsumerOptions(options);
     return new KafkaConsumer(this.#sessionFor(options), options);
+  }
+
+  /** Creates a reader, which reads ranges of partitions without a group. It connects on first use. */
+  reader(): KafkaReader {
+    return new KafkaReader(this.#sessionFor({ allowAutoTopicCreation: false }));
   }
 
   /** Creates an admin client. It connects on first use. */
@@ -171,6 +177,13 @@ export type { MessageBatch } from "./api/message-batch.ts";
 export type { ReceivedHeaders, ReceivedMessage } from "./api/received-messages.ts";
 export type { Assignment, SubscribeOptions } from "./api/subscriptions.ts";
 export type { KafkaProducer } from "./api/kafka-producer.ts";
+export type {
+  KafkaReader,
+  ReadBatch,
+  ReadOptions,
+  ReadRange,
+  ReadRecord,
+} from "./api/kafka-reader.ts";
 export type {
   GroupMember,
   KafkaTransaction,

@@ -56,6 +56,15 @@ export type KafkaDeletedAcls = { readonly data: ReadonlyArray<KafkaAcl> };
 export type SessionCluster = { readonly name: string; readonly cluster_id: string | null; readonly logins: ReadonlyArray<"none" | "password" | "token" | "certificate" | "openid">; readonly is_signed_in: boolean; readonly can_sign_out: boolean; readonly principal: string | null; readonly is_read_only: boolean; readonly has_schema_registry: boolean; readonly has_connect: boolean; readonly is_reachable: boolean; readonly problem: string | null; readonly is_gofka: boolean; readonly notice: string | null };
 export type Session = { readonly clusters: ReadonlyArray<SessionCluster> };
 export type SignInRequest = { readonly cluster: string; readonly username?: string | undefined; readonly password?: string | undefined; readonly token?: string | undefined };
+export type RecordContent = { readonly format: "json" | "text" | "hex" | "base64" | "avro" | "protobuf" | "json-schema"; readonly text: string; readonly size: number; readonly is_truncated: boolean; readonly schema_id: number | null; readonly problem: string | null };
+export type RecordHeader = { readonly name: string; readonly value: RecordContent | null };
+export type KafkaRecord = { readonly partition_id: number; readonly offset: number; readonly timestamp: number; readonly key: RecordContent | null; readonly value: RecordContent | null; readonly headers: ReadonlyArray<RecordHeader>; readonly header_count: number };
+export type ScanProgress = { readonly scanned: number; readonly total: number; readonly matched: number; readonly cursor: string | null; readonly notices: ReadonlyArray<string> };
+export type KafkaRecordList = { readonly kind: "KafkaRecordList"; readonly metadata: ListMetadata; readonly data: ReadonlyArray<KafkaRecord>; readonly progress: ScanProgress };
+export type RecordSearchEvent = { readonly data: ReadonlyArray<KafkaRecord>; readonly progress: ScanProgress; readonly is_last: boolean; readonly error: Error | null };
+export type RecordTailEvent = { readonly data: ReadonlyArray<KafkaRecord>; readonly skipped: number; readonly cursor: string; readonly notices: ReadonlyArray<string>; readonly error: Error | null };
+export type FilterProblem = { readonly message: string; readonly position: number };
+export type FilterCheck = { readonly error: FilterProblem | null };
 export type TopicSummary = { readonly topic_name: string; readonly is_internal: boolean; readonly replication_factor: number; readonly partitions_count: number; readonly under_replicated_count: number; readonly offline_count: number; readonly records: number | null; readonly bytes: number | null; readonly groups_count: number | null };
 export type TopicTotals = { readonly topics_count: number; readonly internal_count: number; readonly partitions_count: number; readonly under_replicated_count: number; readonly offline_count: number; readonly records: number | null; readonly bytes: number | null };
 export type ListNotice = { readonly about: "topics" | "groups" | "offsets" | "sizes" | "lags" | "producers" | "users" | "transactions"; readonly reason: "denied" | "unavailable" | "loading"; readonly message: string };
@@ -158,6 +167,7 @@ export type Operations = {
   listKafkaTopicReassignments: { parameters: { readonly cluster_id: string; readonly topic_name: string; readonly search?: string | undefined; readonly sort?: "topic_name" | "-topic_name" | "partition_id" | "-partition_id" | undefined; readonly page_start?: number | undefined; readonly page_size?: number | undefined }; body: undefined; response: KafkaReassignmentList };
   getKafkaReassignment: { parameters: { readonly cluster_id: string; readonly topic_name: string; readonly partition_id: number }; body: undefined; response: KafkaReassignment };
   produceRecord: { parameters: { readonly cluster_id: string; readonly topic_name: string }; body: ProduceRequest; response: ProduceResponse };
+  listRecords: { parameters: { readonly cluster_id: string; readonly topic_name: string; readonly order?: "oldest" | "newest" | undefined; readonly from_offset?: number | undefined; readonly until_offset?: number | undefined; readonly from_time?: number | undefined; readonly until_time?: number | undefined; readonly partition?: ReadonlyArray<number> | undefined; readonly filter?: string | undefined; readonly key_format?: "auto" | "json" | "text" | "hex" | "base64" | undefined; readonly value_format?: "auto" | "json" | "text" | "hex" | "base64" | undefined; readonly isolation?: "read_uncommitted" | "read_committed" | undefined; readonly cursor?: string | undefined; readonly limit?: number | undefined }; body: undefined; response: KafkaRecordList };
   produceRecordsBatch: { parameters: { readonly cluster_id: string; readonly topic_name: string }; body: ProduceBatchRequest; response: ProduceBatchResponse };
   produceV2: { parameters: { readonly topic_name: string }; body: ProduceV2Request; response: ProduceV2Response };
   produceV2ToPartition: { parameters: { readonly topic_name: string; readonly partition_id: number }; body: ProduceV2Request; response: ProduceV2Response };
@@ -196,6 +206,12 @@ export type Operations = {
   getSession: { parameters: Record<never, never>; body: undefined; response: Session };
   signIn: { parameters: Record<never, never>; body: SignInRequest; response: Session };
   signOut: { parameters: { readonly cluster?: string | undefined }; body: undefined; response: Session };
+  searchRecords: { parameters: { readonly cluster_id: string; readonly topic_name: string; readonly order?: "oldest" | "newest" | undefined; readonly from_offset?: number | undefined; readonly until_offset?: number | undefined; readonly from_time?: number | undefined; readonly until_time?: number | undefined; readonly partition?: ReadonlyArray<number> | undefined; readonly filter?: string | undefined; readonly key_format?: "auto" | "json" | "text" | "hex" | "base64" | undefined; readonly value_format?: "auto" | "json" | "text" | "hex" | "base64" | undefined; readonly isolation?: "read_uncommitted" | "read_committed" | undefined; readonly cursor?: string | undefined; readonly limit?: number | undefined }; body: undefined; response: RecordSearchEvent };
+  exportRecords: { parameters: { readonly cluster_id: string; readonly topic_name: string; readonly order?: "oldest" | "newest" | undefined; readonly from_offset?: number | undefined; readonly until_offset?: number | undefined; readonly from_time?: number | undefined; readonly until_time?: number | undefined; readonly partition?: ReadonlyArray<number> | undefined; readonly filter?: string | undefined; readonly key_format?: "auto" | "json" | "text" | "hex" | "base64" | undefined; readonly value_format?: "auto" | "json" | "text" | "hex" | "base64" | undefined; readonly isolation?: "read_uncommitted" | "read_committed" | undefined; readonly cursor?: string | undefined; readonly limit?: number | undefined; readonly format?: "jsonl" | "csv" | undefined }; body: undefined; response: unknown };
+  tailRecords: { parameters: { readonly cluster_id: string; readonly topic_name: string; readonly partition?: ReadonlyArray<number> | undefined; readonly filter?: string | undefined; readonly key_format?: "auto" | "json" | "text" | "hex" | "base64" | undefined; readonly value_format?: "auto" | "json" | "text" | "hex" | "base64" | undefined; readonly isolation?: "read_uncommitted" | "read_committed" | undefined; readonly cursor?: string | undefined; readonly last?: number | undefined; readonly limit?: number | undefined }; body: undefined; response: RecordTailEvent };
+  getRecord: { parameters: { readonly cluster_id: string; readonly topic_name: string; readonly partition_id: number; readonly offset: number; readonly key_format?: "auto" | "json" | "text" | "hex" | "base64" | undefined; readonly value_format?: "auto" | "json" | "text" | "hex" | "base64" | undefined; readonly max_length?: number | undefined }; body: undefined; response: KafkaRecord };
+  downloadRecord: { parameters: { readonly cluster_id: string; readonly topic_name: string; readonly partition_id: number; readonly offset: number; readonly part: "key" | "value" }; body: undefined; response: unknown };
+  checkFilter: { parameters: { readonly cluster_id: string; readonly filter: string }; body: undefined; response: FilterCheck };
   listTopicSummaries: { parameters: { readonly cluster_id: string; readonly search?: string | undefined; readonly sort?: "topic_name" | "-topic_name" | "partitions_count" | "-partitions_count" | "replication_factor" | "-replication_factor" | "under_replicated_count" | "-under_replicated_count" | "offline_count" | "-offline_count" | "records" | "-records" | "bytes" | "-bytes" | "groups_count" | "-groups_count" | undefined; readonly page_start?: number | undefined; readonly page_size?: number | undefined; readonly show?: "regular" | "internal" | "unhealthy" | "all" | undefined }; body: undefined; response: TopicSummaryList };
   getTopicSummary: { parameters: { readonly cluster_id: string; readonly topic_name: string }; body: undefined; response: TopicDetails };
   listPartitionSummaries: { parameters: { readonly cluster_id: string; readonly topic_name: string; readonly search?: string | undefined; readonly sort?: "partition_id" | "-partition_id" | "leader_id" | "-leader_id" | "in_sync_replicas" | "-in_sync_replicas" | "start_offset" | "-start_offset" | "end_offset" | "-end_offset" | "records" | "-records" | "bytes" | "-bytes" | undefined; readonly page_start?: number | undefined; readonly page_size?: number | undefined }; body: undefined; response: PartitionSummaryList };
@@ -262,6 +278,7 @@ export const operations = {
   listKafkaTopicReassignments: ["GET", "/v3/clusters/{cluster_id}/topics/{topic_name}/partitions/-/reassignment"],
   getKafkaReassignment: ["GET", "/v3/clusters/{cluster_id}/topics/{topic_name}/partitions/{partition_id}/reassignment"],
   produceRecord: ["POST", "/v3/clusters/{cluster_id}/topics/{topic_name}/records"],
+  listRecords: ["GET", "/v3/clusters/{cluster_id}/topics/{topic_name}/records"],
   produceRecordsBatch: ["POST", "/v3/clusters/{cluster_id}/topics/{topic_name}/records:batch"],
   produceV2: ["POST", "/topics/{topic_name}"],
   produceV2ToPartition: ["POST", "/topics/{topic_name}/partitions/{partition_id}"],
@@ -300,6 +317,12 @@ export const operations = {
   getSession: ["GET", "/v3/session"],
   signIn: ["POST", "/v3/session"],
   signOut: ["DELETE", "/v3/session"],
+  searchRecords: ["GET", "/v3/clusters/{cluster_id}/topics/{topic_name}/records:search"],
+  exportRecords: ["GET", "/v3/clusters/{cluster_id}/topics/{topic_name}/records:export"],
+  tailRecords: ["GET", "/v3/clusters/{cluster_id}/topics/{topic_name}/records:tail"],
+  getRecord: ["GET", "/v3/clusters/{cluster_id}/topics/{topic_name}/partitions/{partition_id}/records/{offset}"],
+  downloadRecord: ["GET", "/v3/clusters/{cluster_id}/topics/{topic_name}/partitions/{partition_id}/records/{offset}/{part}"],
+  checkFilter: ["GET", "/v3/clusters/{cluster_id}/filters:check"],
   listTopicSummaries: ["GET", "/v3/clusters/{cluster_id}/topic-summaries"],
   getTopicSummary: ["GET", "/v3/clusters/{cluster_id}/topic-summaries/{topic_name}"],
   listPartitionSummaries: ["GET", "/v3/clusters/{cluster_id}/topics/{topic_name}/partition-summaries"],

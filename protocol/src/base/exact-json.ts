@@ -52,18 +52,32 @@ export function parseExactJson(
 
 /** Compares two JSON numbers exactly, at any precision: 1.10 equals 1.1 and 11e-1. */
 export function isSameNumber(a: string, b: string): boolean {
-  const [first, second] = [normalForm(a), normalForm(b)];
-  return first !== undefined && first === second;
+  return compareNumbers(a, b) === 0;
 }
 
-/** Returns the sign, significant digits and exponent, or undefined if the text isn't a number. */
-function normalForm(text: string): string | undefined {
+/** Returns the sign of `a - b` at any precision, or NaN if a text isn't a JSON number. */
+export function compareNumbers(a: string, b: string): number {
+  const [first, second] = [decimalOf(a), decimalOf(b)];
+  if (first === undefined || second === undefined) return NaN;
+  if (first.sign !== second.sign) return Math.sign(first.sign - second.sign);
+  const [left, right] =
+    first.point === second.point ? [first.digits, second.digits] : [first.point, second.point];
+  return left === right ? 0 : left < right ? -first.sign : first.sign;
+}
+
+/** The number `sign * 0.digits * 10 ** point`. The digits have no leading or trailing zeros. */
+export type Decimal = { readonly sign: number; readonly digits: string; readonly point: number };
+
+/** Returns undefined if the text isn't a JSON number. */
+export function decimalOf(text: string): Decimal | undefined {
   const parts = /^(-?)(0|[1-9]\d*)(?:\.(\d+))?(?:[eE]([+-]?\d{1,15}))?$/.exec(text);
   if (parts === null) return undefined;
-  const [, sign = "", whole = "", fraction = "", exponent = "0"] = parts;
+  const [, minus = "", whole = "", fraction = "", exponent = "0"] = parts;
   const digits = (whole + fraction).replace(/^0+/, "");
-  const significant = digits.replace(/0+$/, "");
-  if (significant === "") return "0";
-  const zeros = digits.length - significant.length;
-  return `${sign}${significant}e${Number(exponent) - fraction.length + zeros}`;
+  if (digits === "") return { sign: 0, digits, point: 0 };
+  // A regular expression for trailing zeros would take quadratic time.
+  let end = digits.length;
+  while (digits[end - 1] === "0") end--;
+  const point = Number(exponent) + digits.length - fraction.length;
+  return { sign: minus === "" ? 1 : -1, digits: digits.slice(0, end), point };
 }

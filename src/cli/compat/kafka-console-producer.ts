@@ -2,7 +2,7 @@
 
 import { codecNames } from "../../../protocol/src/codec/compression.ts";
 import { CommandError } from "../frame/errors.ts";
-import type { Header } from "../records/json-record.ts";
+import type { Header } from "../../records/json-line.ts";
 import { asUtf8, linesOf } from "../records/lines.ts";
 import { ensureWritable, RecordSender } from "../records/sender.ts";
 import type { JavaOptions, Tool } from "./tool.ts";

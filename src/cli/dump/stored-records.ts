@@ -9,7 +9,7 @@ import { metadataRecordKindOf } from "../../../protocol/src/kafka/records/metada
 import { messagesByName } from "../../../protocol/src/kafka/registry.ts";
 import { Reader, WireError } from "../../../protocol/src/kafka/wire.ts";
 import type { Value } from "../frame/verb.ts";
-import { textOf } from "../records/json-record.ts";
+import { textOf } from "../../records/json-line.ts";
 
 export const storedKinds = ["text", "metadata", "groups", "transactions", "share"] as const;
 export type StoredKind = (typeof storedKinds)[number];

@@ -1,23 +1,10 @@
 // Parses and formats times and durations, in the forms that people and Kafka's tools use.
 
+import { dateOf, ISO_DATE } from "../../../protocol/src/base/iso-date.ts";
 import type { TimeUnit } from "../../../protocol/src/base/time-units.ts";
 import { unitsMs } from "../../../protocol/src/base/time-units.ts";
 import type { HistoryQuery } from "../../../protocol/src/kafka/history-query.ts";
 import { usageError } from "./errors.ts";
-
-const DATE =
-  /^(\d{4}-\d\d-\d\d)(?:[T ](\d\d:\d\d(?::\d\d(?:[.,]\d{1,9})?)?) ?(?:Z|UTC|([+-]\d\d):?(\d\d)?)?)?$/i;
-
-/** Parses ISO 8601, defaulting to UTC like Kafka's tools. Returns undefined if it isn't a date. */
-export function dateOf(text: string): number | undefined {
-  const [, day, time = "00:00", zoneHours = "+00", zoneMinutes = "00"] = DATE.exec(text) ?? [];
-  if (day === undefined) return undefined;
-  // V8 would roll February 31 over into March.
-  const dayMs = Date.parse(`${day}T00:00Z`);
-  if (Number.isNaN(dayMs) || !new Date(dayMs).toISOString().startsWith(day)) return undefined;
-  const timeMs = Date.parse(`${day}T${time.replace(",", ".")}${zoneHours}:${zoneMinutes}`);
-  return Number.isNaN(timeMs) ? undefined : timeMs;
-}
 
 const MONTH = /\b(?:jan|feb|mar|apr|may|jun|jul|aug|sep|oct|nov|dec)[a-z]*\b/i;
 const ZONE = /\b(?:UTC?|GMT|[ECMP][SD]T)\b|\d ?Z$|:\d\d(?:\.\d+)? ?[+-]\d/i;
@@ -28,7 +15,7 @@ const ZONE = /\b(?:UTC?|GMT|[ECMP][SD]T)\b|\d ?Z$|:\d\d(?:\.\d+)? ?[+-]\d/i;
  */
 export function exportedTimeOf(text: string): number | undefined {
   if (/^\d{11,15}$/.test(text)) return Number(text);
-  if (DATE.test(text)) return dateOf(text);
+  if (ISO_DATE.test(text)) return dateOf(text);
   const isClear = /^\d{4}[-/.]\d\d?[-/.]\d/.test(text) || (MONTH.test(text) && /\d{4}/.test(text));
   const timeMs = isClear ? Date.parse(ZONE.test(text) ? text : `${text} UTC`) : NaN;
   return Number.isNaN(timeMs) ? undefined : timeMs;

@@ -1,25 +1,10 @@
-// The JSON form of a record, used by both `gofka consume` and `gofka produce`:
-//
-//   {"topic":"orders","partition":0,"offset":7,"timestamp":1767225600000,"key":"k","value":"v","headers":[]}
-//
-// Bytes that aren't UTF-8 are base64-encoded in `keyBase64`, `valueBase64` or a header's
-// `valueBase64`.
+// Parses the JSON that `gofka produce` reads: whole records as `gofka consume` prints them, or plain
+// values.
 
 import { isRawNumber, parseExactJson } from "../../../protocol/src/base/exact-json.ts";
 import { nearestName } from "../../../protocol/src/base/nearest-name.ts";
+import type { Header } from "../../records/json-line.ts";
 import { exportedTimeOf } from "../frame/times.ts";
-
-export type Header = { readonly key: string; readonly value: Uint8Array | null };
-
-export type ShownRecord = {
-  readonly topic: string;
-  readonly partition: number;
-  readonly offset: number;
-  readonly timestampMs: number;
-  readonly key: Uint8Array | null;
-  readonly value: Uint8Array | null;
-  readonly headers: readonly Header[];
-};
 
 /** The sender fills in the partition and timestamp if they are undefined. */
 export type RecordToSend = {
@@ -30,36 +15,7 @@ export type RecordToSend = {
   readonly timestampMs: number | undefined;
 };
 
-const strict = new TextDecoder("utf-8", { fatal: true, ignoreBOM: true });
 const encoder = new TextEncoder();
-
-/** Returns undefined if the bytes aren't valid UTF-8. */
-export function textOf(bytes: Uint8Array): string | undefined {
-  try {
-    return strict.decode(bytes);
-  } catch {
-    return undefined;
-  }
-}
-
-export function toJsonLine(record: ShownRecord): string {
-  const { topic, partition, offset, timestampMs: timestamp, key, value, headers } = record;
-  const named = headers.map((header) => ({ name: header.key, ...field("value", header.value) }));
-  const place = { topic, partition, offset, timestamp };
-  return JSON.stringify({
-    ...place,
-    ...field("key", key),
-    ...field("value", value),
-    headers: named,
-  });
-}
-
-function field(name: string, bytes: Uint8Array | null): Record<string, string | null> {
-  if (bytes === null) return { [name]: null };
-  const text = textOf(bytes);
-  if (text !== undefined) return { [name]: text };
-  return { [`${name}Base64`]: Buffer.from(bytes).toString("base64") };
-}
 
 /** An object with one of these fields is a record rather than a value. */
 const recordFields = ["key", "keyBase64", "value", "valueBase64", "payload", "headers"];

@@ -6,10 +6,10 @@ import { listOffsets } from "../../../clients/node/src/admin/offsets.ts";
 import type { AdminRequests, TopicPartition } from "../../../clients/node/src/admin/requests.ts";
 import { describeTopics } from "../../../clients/node/src/admin/topics.ts";
 import type { Assignment } from "../../../clients/node/src/consumer.ts";
+import { dateOf } from "../../../protocol/src/base/iso-date.ts";
 import type { TimeUnit } from "../../../protocol/src/base/time-units.ts";
 import { unitsMs } from "../../../protocol/src/base/time-units.ts";
 import { CommandError, usageError } from "../frame/errors.ts";
-import { dateOf } from "../frame/times.ts";
 
 type Position =
   | { readonly at: "earliest" | "latest" }

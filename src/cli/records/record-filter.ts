@@ -6,8 +6,8 @@ import {
   parseExactJson,
 } from "../../../protocol/src/base/exact-json.ts";
 import { usageError } from "../frame/errors.ts";
-import type { ShownRecord } from "./json-record.ts";
-import { textOf } from "./json-record.ts";
+import type { ShownRecord } from "../../records/json-line.ts";
+import { textOf } from "../../records/json-line.ts";
 
 export type RecordFilter = (record: ShownRecord) => boolean;
 

@@ -4,8 +4,8 @@
 import { usageError } from "../frame/errors.ts";
 import type { Terminal } from "../frame/terminal.ts";
 import { visibleLines } from "../frame/text.ts";
-import type { ShownRecord } from "./json-record.ts";
-import { textOf, toJsonLine } from "./json-record.ts";
+import type { ShownRecord } from "../../records/json-line.ts";
+import { textOf, toJsonLine } from "../../records/json-line.ts";
 
 type WriteRecords = (records: readonly ShownRecord[]) => Promise<void>;
 

@@ -13,7 +13,7 @@ import { ExitCode, usageError } from "../frame/errors.ts";
 import { chooseNames, isPattern } from "./choose.ts";
 import { verb } from "../frame/verb.ts";
 import { Interruption } from "../signals.ts";
-import type { ShownRecord } from "../records/json-record.ts";
+import type { ShownRecord } from "../../records/json-line.ts";
 import type { Reading } from "../records/read-range.ts";
 import { assignmentsFor, POSITION, positionOf } from "../records/read-range.ts";
 import type { RecordFilter } from "../records/record-filter.ts";

@@ -3,8 +3,9 @@
 import { strict as assert } from "node:assert";
 import { describe, it } from "node:test";
 import fc from "fast-check";
-import type { ShownRecord } from "../../../src/cli/records/json-record.ts";
-import { fromJson, toJsonLine } from "../../../src/cli/records/json-record.ts";
+import type { ShownRecord } from "../../../src/records/json-line.ts";
+import { toJsonLine } from "../../../src/records/json-line.ts";
+import { fromJson } from "../../../src/cli/records/json-record.ts";
 import { asUtf8, linesOf } from "../../../src/cli/records/lines.ts";
 import { positionOf } from "../../../src/cli/records/read-range.ts";
 import { headerFilter, keyFilter, valueFilter } from "../../../src/cli/records/record-filter.ts";

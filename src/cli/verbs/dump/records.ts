@@ -6,7 +6,7 @@ import type { StoredKind } from "../../dump/stored-records.ts";
 import { kindOfFile, readStored, storedKinds } from "../../dump/stored-records.ts";
 import { ExitCode } from "../../frame/errors.ts";
 import { verb } from "../../frame/verb.ts";
-import { textOf } from "../../records/json-record.ts";
+import { textOf } from "../../../records/json-line.ts";
 
 const AT_ONCE = 1_000;
 
