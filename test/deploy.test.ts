@@ -175,7 +175,8 @@ describe("deploy/helm/gofka", () => {
       const env = { PATH: `${dirname(stub)}:${process.env["PATH"]}`, KAFKA_NODE_ID: String(id) };
       const { stdout: roles } = spawnSync("sh", ["-c", program], { env, encoding: "utf8" });
       const own = [`node.id=${id}`, roles, "controller.quorum.voters=0@a:1,1@b:1,2@c:1"];
-      assert.equal(settingsOf([...fixed, ...own].join("\n")).http?.port, 9404);
+      const { http } = settingsOf([...fixed, ...own].join("\n"));
+      assert.deepEqual([http?.port, http?.api], [9404, null]);
     }
   });
 

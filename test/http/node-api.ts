@@ -61,3 +61,9 @@ export async function startWithApi(config: GofkaOptions["config"] = {}, workers 
   const base = node.consoleUrl ?? `http://127.0.0.1:${node["node"].http!.port}`;
   return { ...apiAt(base), node, [Symbol.asyncDispose]: () => node.stop() };
 }
+
+/** An ACL that allows a user everything on a topic, from one address. */
+export function allow(user: string, topic: string, host: string) {
+  const resource = { resource_type: "TOPIC", resource_name: topic, pattern_type: "LITERAL" };
+  return { ...resource, principal: `User:${user}`, host, operation: "ALL", permission: "ALLOW" };
+}

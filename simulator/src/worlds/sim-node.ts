@@ -256,6 +256,11 @@ export class SimNode {
     this.node?.count(done);
   }
 
+  /** Runs an operation on an internal connection. The node must be up. */
+  operate(...args: Parameters<Node["operate"]>): void {
+    this.node?.operate(...args);
+  }
+
   /** Reports the data behind the metrics. The node must be up. */
   read(done: (report: NodeReport) => void): void {
     if (this.node !== undefined) runSteps(readNode(this.node.asking), done);

@@ -43,6 +43,15 @@ describe("gofka dev", () => {
     assert.equal((await node.ended()).code, 0);
   });
 
+  it("serves the console and prints its address, unless that's turned off", async (t) => {
+    const without = runGofka(t, ["dev", "--port", "0", "--no-console"]);
+    const [, url = ""] = await runGofka(t, ["dev", "--port", "0"]).heard(/Console: (\S+)\n/);
+    assert.match(url, /^http:\/\/127\.0\.0\.1:\d+\/console\/$/);
+    assert.equal((await fetch(new URL("/health/ready", url))).status, 200);
+    await without.heard(ready);
+    assert.doesNotMatch(without.stdout, /Console/);
+  });
+
   it("uses the next port if 9092 is taken, and says so", async (t) => {
     const first = runGofka(t, ["dev"]);
     const [, one = ""] = await first.heard(ready);
