@@ -108,6 +108,24 @@ describe("the package", () => {
     assert.deepEqual(project.runFile("cluster.cjs", program), { status: 0, output: "" });
   });
 
+  it("serves the console and the REST API, and names the packages that they contain", () => {
+    const program = `
+      require("gofka").Gofka.start({ workers: 1, config: { "gofka.http.port": 0 } }).then(async (node) => {
+        const get = (path, options) => fetch(new URL(path, node.consoleUrl), options);
+        const [, script] = /src="(.*?)"/.exec(await (await get("")).text());
+        const headers = { "content-type": "application/json" };
+        const topic = { method: "POST", headers, body: '{"topic_name": "a"}' };
+        const responses = [await get(script), await get("/v3/clusters/gofka/topics", topic)];
+        console.log(responses.map(({ status }) => status).join());
+      });
+    `;
+    assert.deepEqual(project.runFile("console.cjs", program), { status: 0, output: "200,201\n" });
+    const notices = join(project.folder, "node_modules/gofka/dist/THIRD-PARTY-NOTICES.txt");
+    for (const name of ["fastify", "preact"]) {
+      assert.match(readFileSync(notices, "utf8"), new RegExp(`^${name} \\d`, "m"));
+    }
+  });
+
   it("runs the example for Node's test runner", () => {
     const example = "node-test.test.mjs";
     cpSync(join(root, "docs/examples", example), join(project.folder, example));

@@ -7,6 +7,7 @@ import {
   chmodSync,
   copyFileSync,
   existsSync,
+  mkdirSync,
   mkdtempSync,
   readdirSync,
   readFileSync,
@@ -14,10 +15,11 @@ import {
   writeFileSync,
 } from "node:fs";
 import { tmpdir } from "node:os";
-import { basename, join } from "node:path";
+import { basename, dirname, join, relative } from "node:path";
 import { parseArgs } from "node:util";
 import type { Plugin } from "esbuild";
 import { build } from "esbuild";
+import { bundleConsole } from "../console/bundle.ts";
 import { gatherDeclarations } from "./declarations.ts";
 
 const { values, positionals } = parseArgs({
@@ -31,6 +33,8 @@ const dist = positionals[0] ?? join(packageFolder, "dist");
 type Manifest = {
   readonly name: string;
   readonly version: string;
+  readonly license?: string;
+  readonly author?: unknown;
   readonly dependencies?: object;
   readonly bin?: object;
   readonly main: string;
@@ -113,6 +117,14 @@ const grpcAsFile: Plugin = {
   },
 };
 
+/** Only the sources bundle the console at runtime. The package has it built. */
+const withoutConsoleBundler: Plugin = {
+  name: "without the console's bundler",
+  setup(build) {
+    build.onResolve({ filter: /\/console\/bundle\.ts$/ }, ({ path }) => ({ path, external: true }));
+  },
+};
+
 /** Bundled CommonJS code still loads Node's built-in modules with `require`. */
 const banner =
   'import { createRequire as requireFrom } from "node:module"; const require = requireFrom(import.meta.url);';
@@ -171,7 +183,7 @@ async function bundleScript(wanted: Script): Promise<readonly string[]> {
     entryNames: `${name}-[hash]`,
     outExtension: { ".js": ".cjs" },
     external: external.filter((each) => each !== "piscina" || hasPiscina !== true),
-    plugins: asks === undefined ? [grpcAsFile] : [grpcAsFile, asFiles(asks)],
+    plugins: [grpcAsFile, withoutConsoleBundler, ...(asks === undefined ? [] : [asFiles(asks)])],
     define: { "import.meta.url": "importMetaUrl" },
     banner: { js: hasPiscina === true ? `${scriptBanner} ${piscinaBanner}` : scriptBanner },
     format: "cjs",
@@ -330,6 +342,18 @@ async function bundleLoader(): Promise<readonly string[]> {
   return Object.keys(metafile.inputs);
 }
 
+/** Writes the console's files to the folder that src/start/console-files.ts reads. */
+async function writeConsole(): Promise<readonly string[]> {
+  const inputs: string[] = [];
+  const files = await bundleConsole({ onInputs: (paths) => inputs.push(...paths) });
+  for (const [name, bytes] of files) {
+    const path = join(dist, "console", name);
+    mkdirSync(dirname(path), { recursive: true });
+    writeFileSync(path, bytes);
+  }
+  return inputs.map((path) => relative(".", path));
+}
+
 /** Collects the license notices of the bundled packages. */
 function notices(inputs: readonly string[]): string {
   const packages = inputs.flatMap(
@@ -337,11 +361,20 @@ function notices(inputs: readonly string[]): string {
   );
   const texts = [...new Set(packages)].toSorted().map((folder) => {
     const { name, version } = readManifest(folder);
-    const file = readdirSync(folder).find((each) => /^licen[cs]e/i.test(each));
-    if (file === undefined) throw new Error(`${folder} has no license file`);
-    return `${name} ${version}\n\n${readFileSync(join(folder, file), "utf8").trim()}\n`;
+    return `${name} ${version}\n\n${licenseOf(folder)}\n`;
   });
   return `The bundled files in this folder contain the following packages:\n\n${texts.join(`\n${"-".repeat(80)}\n\n`)}`;
+}
+
+/** Returns the license file, or else the license and author that the manifest names. */
+function licenseOf(folder: string): string {
+  const file = readdirSync(folder).find((each) => /^licen[cs]e/i.test(each));
+  if (file !== undefined) return readFileSync(join(folder, file), "utf8").trim();
+  const { license, author } = readManifest(folder);
+  if (license === undefined || typeof author !== "string") {
+    throw new Error(`${folder} has no license file`);
+  }
+  return `Copyright ${author}. Licensed under the ${license} license.`;
 }
 
 function readManifest(folder: string): Manifest {
@@ -401,6 +434,7 @@ if (!values.client) {
     bundleGrpc(),
     bundleLoader(),
     bundleSimulator(),
+    writeConsole(),
     ...scripts.map(bundleScript),
   );
 }

@@ -16,8 +16,7 @@ import { PortStream } from "./port-stream.ts";
 import { json, send } from "./route.ts";
 
 /** The paths that belong to the REST API and the console. */
-export const apiPaths =
-  /^\/(?:$|(?:console|v3|kafka\/v3|topics|consumers)(?:\/|$))/;
+export const apiPaths = /^\/(?:$|(?:console|v3|kafka\/v3|topics|consumers)(?:\/|$))/;
 
 export type ApiThreadData = { readonly settings: ApiSettings; readonly node: MessagePort };
 

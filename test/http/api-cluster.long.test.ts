@@ -44,8 +44,7 @@ describe("a node's REST API", () => {
     const api = apiAt((await nodes[0].heard(/^Console: (\S+)/m))[1]!);
     const post = (user: string, path: string, body: unknown) =>
       api.call("POST", CLUSTER + path, body, as(user));
-    const replicas_assignments = [1, 2, 3].map((id) => ({ partition_id: id, broker_ids: [id] }));
-    replicas_assignments.push({ partition_id: 0, broker_ids: [1] });
+    const replicas_assignments = { 0: [1], 1: [1], 2: [2], 3: [3] };
     for (const [topic_name, host] of [
       ["here", "127.0.0.1"],
       ["elsewhere", "10.0.0.1"],
@@ -78,7 +77,9 @@ describe("a node's REST API", () => {
     await using api = await startWithApi();
     const openConnections = async () => {
       const { text } = await api.get("/metrics");
-      const lines = text.matchAll(/^kafka_server_socket_server_metrics_connection_count\S* (\d+)/gm);
+      const lines = text.matchAll(
+        /^kafka_server_socket_server_metrics_connection_count\S* (\d+)/gm,
+      );
       return [...lines].reduce((sum, [, count]) => sum + Number(count), 0);
     };
     assert.equal(await api.principal(), "User:ANONYMOUS");

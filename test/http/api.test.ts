@@ -19,6 +19,12 @@ describe("a node's REST API", () => {
     assert.deepEqual(missed, []);
   });
 
+  it("serves the console from the sources, and redirects to it", async () => {
+    await using api = await startWithApi();
+    assert.equal((await api.get("/")).headers.location, "/console/");
+    assert.match((await api.get(api.node.consoleUrl!)).text, /<title>Gofka<\/title>/);
+  });
+
   it("says how to turn it on if it's off, and leaves health checks on", async () => {
     await using api = await startWithApi({ "gofka.http.api": false });
     assert.equal(api.node.consoleUrl, null);
@@ -94,7 +100,8 @@ describe("a node's REST API", () => {
       return { ca, key: pem, cert: pem };
     };
     const create = async (name: string) =>
-      (await api.call("POST", `${CLUSTER}/topics`, { topic_name: name }, await holder(name))).status;
+      (await api.call("POST", `${CLUSTER}/topics`, { topic_name: name }, await holder(name)))
+        .status;
     assert.equal((await api.get("/health/ready", { ca })).status, 200);
     assert.equal(await api.principal({ ca }), 401);
     assert.equal(await api.principal(await holder("Unmapped")), 401);
