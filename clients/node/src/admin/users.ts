@@ -44,7 +44,8 @@ export async function describeScramUsers(
   requests: AdminRequests,
   users: readonly string[] | null = null,
 ): Promise<ScramUser[]> {
-  const body = { users: users?.map((name) => ({ name })) ?? null };
+  // An empty list means all users too. Apache Kafka 4.4 never responds if it denies a null list.
+  const body = { users: (users ?? []).map((name) => ({ name })) };
   const answer = accept(await requests.any(describeApi, body, { mayRepeat: true }));
   return answer.results.map((result) => ({
     user: result.user,
