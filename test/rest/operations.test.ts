@@ -5,67 +5,24 @@ import assert from "node:assert/strict";
 import type { RequestListener } from "node:http";
 import { after, describe, test } from "node:test";
 import type { SaslOptions } from "../../clients/node/src/index.ts";
-import { AclOperationTypes, AclResourceTypes, Kafka } from "../../clients/node/src/index.ts";
-import { Gofka } from "../../src/library/index.ts";
+import { Kafka } from "../../clients/node/src/index.ts";
 import { copyProgress } from "../../src/reports/reassignments.ts";
-import type { Cluster } from "../../src/rest/cluster.ts";
 import { ConnectClient } from "../../src/rest/routes/operations/connect-client.ts";
 import { FAILED_CONNECTOR, mockConnect } from "./mock-connect.ts";
-import { openCluster, serveApi } from "./served-api.ts";
+import { startOperatedNode } from "./operated-node.ts";
+import { serveApi } from "./served-api.ts";
 
-const PLAIN = "org.apache.kafka.common.security.plain.PlainLoginModule required";
 const connect = await mockConnect();
-const node = await Gofka.start({
-  logLevel: "silent",
-  config: {
-    listeners: "SASL_PLAINTEXT://127.0.0.1:0",
-    "sasl.enabled.mechanisms": "PLAIN,SCRAM-SHA-256,SCRAM-SHA-512",
-    "listener.name.sasl_plaintext.plain.sasl.jaas.config": `${PLAIN} user_root="x" user_viewer="x" user_guest="x";`,
-    "authorizer.class.name": "org.apache.kafka.metadata.authorizer.StandardAuthorizer",
-    "super.users": "User:root",
-    "broker.rack": "east",
-    "transaction.state.log.num.partitions": 1,
-  },
-});
-const brokers = node.bootstrapServers;
-const plain = (username: string) =>
-  ({ brokers, sasl: { mechanism: "plain", username, password: "x" } }) as const;
-
-function serveFor(user: string, overrides: Partial<Cluster> = {}) {
-  return serveApi(
-    openCluster(brokers, {
-      connectUrl: connect.url.replace("//", "//ops:p%40ss@"),
-      logIn: async () => ({ principal: `User:${user}`, options: plain(user), expiresMs: Infinity }),
-      ...overrides,
-    }),
-  );
-}
-
-const api = await serveFor("root");
-/** May describe the cluster, and read the topic `orders`. */
-const viewer = await serveFor("viewer");
-const guest = await serveFor("guest");
-const readOnly = await serveFor("root", { isReadOnly: true, connectUrl: null });
-const kafka = new Kafka(plain("root"));
-const admin = kafka.admin();
+const node = await startOperatedNode();
+const { brokers, kafka, admin } = node;
+const connectUrl = connect.url.replace("//", "//ops:p%40ss@");
+const api = await serveApi(node.clusterFor("root", { connectUrl }));
+const viewer = await serveApi(node.clusterFor("viewer", { connectUrl }));
+const guest = await serveApi(node.clusterFor("guest", { connectUrl }));
+const readOnly = await serveApi(node.clusterFor("root", { isReadOnly: true }));
 after(async () => {
-  await admin.disconnect();
   connect.close();
-  await Promise.all([api, viewer, guest, readOnly].map((each) => each.close())).finally(() =>
-    node.stop(),
-  );
-});
-
-await admin.createTopics({ topics: [{ topic: "orders", numPartitions: 2 }, { topic: "private" }] });
-const allow = { principal: "User:viewer", host: "*", permissionType: 3, resourcePatternType: 3 };
-const { CLUSTER, TOPIC } = AclResourceTypes;
-const { DESCRIBE, READ } = AclOperationTypes;
-await admin.createAcls({
-  acl: [
-    { ...allow, resourceType: CLUSTER, resourceName: "kafka-cluster", operation: DESCRIBE },
-    { ...allow, resourceType: TOPIC, resourceName: "orders", operation: READ },
-    { ...allow, resourceType: TOPIC, resourceName: "private", operation: DESCRIBE },
-  ],
+  await Promise.all([api, viewer, guest, readOnly].map((each) => each.close())).finally(node.stop);
 });
 
 describe("nodes", () => {

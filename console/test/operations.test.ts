@@ -1,0 +1,255 @@
+// The screens for nodes, reassignments, transactions, connectors, users, ACLs and quotas.
+
+import assert from "node:assert/strict";
+import { after, before, describe, test } from "node:test";
+import type { Locator, Page } from "playwright-core";
+import { FAILED_CONNECTOR, mockConnect } from "../../test/rest/mock-connect.ts";
+import { startOperatedNode } from "../../test/rest/operated-node.ts";
+import { serveApi } from "../../test/rest/served-api.ts";
+import { ConsoleBrowser, needsChromium, tabTo } from "./browser.ts";
+
+const MARKUP = "<img src=x onerror=alert(1)>";
+
+let node: Awaited<ReturnType<typeof startOperatedNode>>;
+let connect: Awaited<ReturnType<typeof mockConnect>>;
+let api: Awaited<ReturnType<typeof serveApi>>;
+let browser: ConsoleBrowser;
+
+const button = (within: Page | Locator, name: string | RegExp): Locator =>
+  within.getByRole("button", { name, exact: true });
+const row = (page: Page, name: RegExp): Locator => page.getByRole("row", { name });
+const summary = (page: Page, text: RegExp) =>
+  page.getByRole("region", { name: "Summary" }).filter({ hasText: text }).waitFor();
+
+/** Reaches a control with the Tab key, and presses a key on it. */
+async function press(target: Locator, key = "Enter"): Promise<void> {
+  await tabTo(target);
+  await target.page().keyboard.press(key);
+}
+
+async function type(page: Page, label: string, text: string): Promise<void> {
+  await tabTo(page.getByRole("dialog").getByLabel(label, { exact: true }));
+  await page.keyboard.insertText(text);
+}
+
+async function submit(page: Page): Promise<void> {
+  await page.keyboard.press("Enter");
+  await page.getByRole("dialog").waitFor({ state: "detached" });
+}
+
+async function confirm(page: Page, name: string): Promise<void> {
+  await type(page, "Type the name to confirm", name);
+  await submit(page);
+}
+
+async function openFirstRow(page: Page, grid: string, name: RegExp): Promise<void> {
+  await row(page, name).waitFor();
+  await press(page.getByRole("grid", { name: grid, exact: true }));
+}
+
+function suite(name: string, tests: () => void): void {
+  describe(name, needsChromium, tests);
+}
+
+before(async () => {
+  if (needsChromium.skip !== false) return;
+  [node, connect] = await Promise.all([startOperatedNode(), mockConnect()]);
+  api = await serveApi(
+    ...["root", "viewer", "guest"].map((user) =>
+      node.clusterFor(user, { connectUrl: connect.url }),
+    ),
+    node.clusterFor("root", { name: "frozen", isReadOnly: true }),
+  );
+  browser = await ConsoleBrowser.launch(api.url);
+});
+
+after(async () => {
+  if (needsChromium.skip !== false) return;
+  connect.close();
+  await browser
+    .close()
+    .finally(() => api.close())
+    .finally(node.stop);
+});
+
+suite("nodes", () => {
+  test("shows the quorum, elects leaders, and opens a node's disks and settings", async () => {
+    const page = await browser.open("/root/nodes");
+    await row(page, /Node 1 Leader/).waitFor();
+    await row(page, /gofka\.version/).waitFor();
+    await browser.check(page);
+    await press(button(page, "Elect preferred leaders"));
+    await press(button(page, "Elect leaders"));
+    await page.getByText("Elected the preferred leader of 0 partitions.").waitFor();
+    await openFirstRow(page, "Nodes", /Controller.*east/);
+    await row(page, /orders 1/).waitFor();
+    await browser.check(page);
+    await press(page.getByRole("link", { name: "Settings" }));
+    await page.getByRole("grid", { name: "Settings" }).getByRole("row").nth(1).waitFor();
+  });
+
+  test("says what a user without permissions can't see, and disables writes if read-only", async () => {
+    const page = await browser.open("/guest/nodes");
+    await page.getByText(/quorum are hidden/).waitFor();
+    await press(page.getByRole("link", { name: "Quotas" }));
+    await page.getByText(/Ask an administrator for DescribeConfigs/).waitFor();
+    await browser.open("/frozen/users");
+    assert.ok(await button(page, "Create user").isDisabled());
+  });
+});
+
+suite("reassignments", () => {
+  // One node has nowhere to move to, so the test supplies the responses that describe moves.
+  const move = { topic_name: "orders", partition_id: 0, old_replicas: [2, 3], replicas: [1] };
+  const bytes = { copied_bytes: 1_024, total_bytes: 4_096 };
+  const data = [{ ...move, ...bytes }];
+
+  test("previews a plan, and starts it after the topic's name is typed", async () => {
+    const page = await browser.open("/root/reassignments?plan=orders");
+    await page.getByRole("checkbox", { name: /Node 1/ }).waitFor();
+    await press(button(page, "Preview"));
+    await page.getByText(/No replicas need to move/).waitFor();
+    await page.route(/reassignments:plan/, (route) => route.fulfill({ json: { data, ...bytes } }));
+    await page.keyboard.press("Enter");
+    await page.getByText(/1 partition will have fewer replicas/).waitFor();
+    await browser.check(page);
+    await confirm(page, "orders");
+    await page.getByText("Started moving 1 partition.").waitFor();
+  });
+
+  test("shows progress, and cancels only the selected move", async () => {
+    const json = { metadata: { total_size: 1 }, data, partition_count: 1, ...bytes };
+    await browser.context.route(/v3.*reassignments\?/, (route) => route.fulfill({ json }));
+    const page = await browser.open("/root/reassignments");
+    await summary(page, /1 partition is moving, with 3 KiB left.*25%/);
+    await browser.check(page);
+    await press(page.getByRole("grid", { name: "Reassignments" }), "Space");
+    await tabTo(button(page, "Cancel selected"), "Shift+Tab");
+    await page.keyboard.press("Enter");
+    const [request] = await Promise.all([page.waitForRequest(/:cancel/), confirm(page, "root")]);
+    assert.deepEqual(request.postDataJSON(), { data: [{ topic_name: "orders", partition_id: 0 }] });
+    await browser.context.unrouteAll();
+  });
+});
+
+suite("transactions and connectors", () => {
+  test("opens a transaction, and aborts one that looks hanging", async () => {
+    await using producer = node.kafka.producer({ transactionalId: MARKUP });
+    const transaction = await producer.transaction();
+    const timestamp = `${Date.now() - 3_600_000}`;
+    await transaction.send({
+      topic: "orders",
+      messages: [{ value: "a", partition: 0, timestamp }],
+    });
+    const page = await browser.open("/root/transactions?state=Ongoing");
+    await openFirstRow(page, "Transactions", /<img.*Ongoing/);
+    await page
+      .getByRole("region", { name: "Details" })
+      .getByRole("link", { name: "orders" })
+      .waitFor();
+    await browser.check(page);
+
+    // Coordinators hide the transaction from this user, as if they had lost it.
+    await node.allowViewer("CLUSTER", "kafka-cluster", "ALTER");
+    await browser.open("/viewer/transactions?view=hanging");
+    await page.getByText(/Skipped 1 partition/).waitFor();
+    await openFirstRow(page, "Hanging transactions", /orders-0/);
+    await confirm(page, "orders-0");
+    await summary(page, /No transactions hang/);
+    await transaction.abort();
+  });
+
+  test("shows a failed task's trace as text, and restarts it", async () => {
+    const page = await browser.open("/root/connectors");
+    await summary(page, /1 of 2 connectors has failed/);
+    await openFirstRow(page, "Connectors", /Failed/);
+    await page.getByRole("heading", { name: FAILED_CONNECTOR }).waitFor();
+    assert.match(
+      await page.getByRole("group", { name: "Error of task 1" }).innerText(),
+      /<img src=x>/,
+    );
+    await browser.check(page);
+    await press(button(page, "Restart failed"));
+    await summary(page, /2 of 2 connectors are running/);
+  });
+});
+
+suite("users and quotas", () => {
+  test("creates a user, changes the password, and deletes the user", async () => {
+    const page = await browser.open("/root/users");
+    const typePassword = async (password: string): Promise<void> => {
+      await type(page, "New password", password);
+      await type(page, "Repeat the password", password);
+      await submit(page);
+    };
+    await press(button(page, "Create user"));
+    await type(page, "Name", MARKUP);
+    await typePassword("first-secret");
+    await openFirstRow(page, "Users", /<img/);
+    await press(button(page, "Change password"));
+    await browser.check(page);
+    await typePassword("second-secret");
+    await press(button(page, "Delete user"));
+    await confirm(page, MARKUP);
+    await summary(page, /No user has a SCRAM password/);
+  });
+
+  test("sets a default quota, adds a limit, and removes the quota", async () => {
+    const page = await browser.open("/root/quotas");
+    await press(button(page, "Set a quota"));
+    await type(page, "Produce", "1048576");
+    await submit(page);
+    await openFirstRow(page, "Quotas", /Default user 1 MiB\/s/);
+    await press(button(page, "Change limits"));
+    await type(page, "Request time", "50");
+    await submit(page);
+    await row(page, /1 MiB\/s.*50%/).waitFor();
+    await browser.check(page);
+    await press(button(page, "Remove quota"));
+    await confirm(page, "default");
+    await summary(page, /No client is limited/);
+  });
+});
+
+suite("ACLs", () => {
+  test("creates a consumer's ACLs by prefix, and shows them in the matrix", async () => {
+    const page = await browser.open("/root/acls?view=matrix&name=orders");
+    await row(page, /User:viewer Allow – Implied/).waitFor();
+    await press(button(page, "Create ACLs"));
+    await tabTo(button(page, "Consumer"), "Shift+Tab");
+    await page.keyboard.press("Enter");
+    await type(page, "Principal", MARKUP);
+    await type(page, "Topic", "ord");
+    await type(page, "Group", "*");
+    await press(page.getByLabel("Match names by prefix"), "Space");
+    await page.getByText(/Allow Read for User:<img.* on all groups/).waitFor();
+    assert.equal(await page.getByText("This can lock you out.").count(), 0);
+    await submit(page);
+    await row(page, /<img.* Allow – Allow/).waitFor();
+    await browser.check(page);
+    const created = await node.admin.describeAcls({ principal: `User:${MARKUP}` });
+    const patterns = created.map((acl) => `${acl.resourceName} ${acl.resourcePatternType}`);
+    assert.deepEqual(patterns.sort(), ["* 3", "ord 4", "ord 4"]);
+  });
+
+  test("says what a deletion takes away, and warns of a lockout", async () => {
+    await node.allowViewer("CLUSTER", "kafka-cluster", "ALTER");
+    const page = await browser.open("/viewer/acls?type=CLUSTER&search=alter");
+    await row(page, /User:viewer Allow Alter/).waitFor();
+    await press(page.getByRole("grid", { name: "ACLs" }), "Space");
+    await tabTo(button(page, "Delete"), "Shift+Tab");
+    await page.keyboard.press("Enter");
+    await page.getByText("Loses Alter.", { exact: true }).waitFor();
+    await page.getByText("This can lock you out.").waitFor();
+    await browser.check(page);
+    await confirm(page, "User:viewer");
+    await page.getByText("No ACLs match the filter").waitFor();
+  });
+
+  test("explains a cluster without an authorizer", async () => {
+    const json = { error_code: 40002, message: "SECURITY_DISABLED: No Authorizer is configured." };
+    await browser.context.route(/v3.*acls/, (route) => route.fulfill({ status: 400, json }));
+    await summary(await browser.open("/root/acls"), /has no authorizer/);
+    await browser.context.unrouteAll();
+  });
+});
