@@ -196,7 +196,7 @@ export const layers: readonly Layer[] = [
     ["fastify", "typebox", "openid-client"],
   ),
 
-  layer("console/src", [], [], ["preact", "@preact/signals", "uplot"]),
+  layer("console/src", ["src/records/json-text.ts"], [], ["preact", "@preact/signals", "uplot"]),
 
   layer(
     "src/tracing",

@@ -5,6 +5,7 @@ import { signal } from "@preact/signals";
 import { useLayoutEffect, useMemo, useRef } from "preact/hooks";
 import type { ApiFailure, BodyOf, OperationId, ParametersOf, ResponseOf } from "./client.ts";
 import { asFailure, call, urlOf } from "./client.ts";
+import { isPageVisible } from "./visibility.ts";
 
 export type Query<Data> = {
   /** The last response. Stays while refreshing, and during an outage. */
@@ -115,7 +116,7 @@ class SharedQuery {
 
 const queries = new Map<string, SharedQuery>();
 
-document.addEventListener("visibilitychange", () => {
+isPageVisible.subscribe(() => {
   for (const query of queries.values()) query.schedule();
 });
 

@@ -3,6 +3,7 @@
 import "./frame.css";
 import { useLayoutEffect, useRef } from "preact/hooks";
 import { clusterHref, clusterName, href, navigate, segments } from "../address/location.ts";
+import { useChangeNotices } from "../api/changes.ts";
 import type { Session, SessionCluster } from "../api/operations.ts";
 import { outage, useOutageWatch } from "../api/outage.ts";
 import { currentCluster, session, sessionFailure } from "../api/session.ts";
@@ -41,6 +42,7 @@ function onSignedIn(next: Session): void {
 
 function OutageBanner() {
   useOutageWatch();
+  useChangeNotices();
   const { sinceMs, failure } = outage.value ?? {};
   return (
     <div class="banner" role="status" aria-label="Connection">

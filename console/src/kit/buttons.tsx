@@ -76,13 +76,13 @@ async function copy(text: string): Promise<void> {
 }
 
 type CopyProps = Pick<ButtonProps, "children" | "label"> & {
-  readonly text: string | (() => string);
+  readonly text: string | (() => string | Promise<string>);
 };
 
 export function CopyButton({ text, label = "Copy", children }: CopyProps) {
   const [isCopied, setCopied] = useState(false);
   const click = async (): Promise<void> => {
-    await copy(typeof text === "string" ? text : text());
+    await copy(typeof text === "string" ? text : await text());
     announce("Copied");
     setCopied(true);
     setTimeout(() => setCopied(false), 1_500);

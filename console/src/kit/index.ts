@@ -11,11 +11,12 @@ export {
   useParameter,
 } from "../address/location.ts";
 export type { BodyOf, ParametersOf, ResponseOf } from "../api/client.ts";
-export { ApiFailure, apiUrl, call, request, urlOf } from "../api/client.ts";
+export { ApiFailure, apiUrl, call, failureFrom, request, urlOf } from "../api/client.ts";
 export type { Query } from "../api/queries.ts";
 export { mutate, refreshQueries, useQuery } from "../api/queries.ts";
 export { canWrite, cluster, session } from "../api/session.ts";
 export { followEvents, linesOf, readEvents } from "../api/streams.ts";
+export { isPageVisible } from "../api/visibility.ts";
 export { Button, Command, CopyButton, download } from "./buttons.tsx";
 export type { Series } from "./chart.tsx";
 export { Chart } from "./chart.tsx";

@@ -6,7 +6,7 @@ import { useLayoutEffect, useRef, useState } from "preact/hooks";
 export const ROW_PX = 36;
 const SPARE_ROWS = 6;
 /** The distance in rows within which a row is looked for after the list has changed. */
-const ANCHOR_RANGE = 200;
+const ANCHOR_RANGE = 500;
 
 export function useViewport(
   count: number,
@@ -16,17 +16,18 @@ export function useViewport(
   const ref = useRef<HTMLDivElement>(null);
   const [top, setTop] = useState(0);
   const [wanted, setActive] = useState(0);
-  const last = useRef({ count, order, top, key: keyAt(top) });
+  const place = { order, top, key: keyAt(top), outline: `${count} ${keyAt(0)}` };
+  const last = useRef(place);
 
   // If rows were added or removed above the view, scroll by as many, so the view stays in place.
   useLayoutEffect(() => {
     const before = last.current;
-    last.current = { count, order, top, key: keyAt(top) };
+    last.current = place;
     if (order !== before.order) {
       ref.current!.scrollTop = 0;
       setActive(0);
     } else if (
-      count !== before.count &&
+      place.outline !== before.outline &&
       top === before.top &&
       top > 0 &&
       before.key !== undefined
