@@ -1,5 +1,13 @@
-// A topic's History tab.
+// A topic's History tab: its throughput, and its changes.
 
-export function TopicHistoryTab(_: { readonly topic: string }) {
-  return null;
+import { ChangeTable } from "./change-table.tsx";
+import { SeriesChart } from "./series-chart.tsx";
+
+export function TopicHistoryTab({ topic }: { readonly topic: string }) {
+  return (
+    <>
+      <SeriesChart title="Written" of={{ topic }} show="records_per_second" />
+      <ChangeTable filter={{ topic_name: topic }} />
+    </>
+  );
 }

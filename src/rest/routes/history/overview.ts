@@ -8,7 +8,7 @@ import { monotonicMs, wallMs } from "../../../../protocol/src/base/timers.ts";
 import type { HealthOptions, ShortTopic } from "../../../reports/health.ts";
 import { checkClusterHealth, shortTopics } from "../../../reports/health.ts";
 import type { Curves } from "../../../reports/series.ts";
-import { perSecond, stepMsOf } from "../../../reports/series.ts";
+import { stepMsOf } from "../../../reports/series.ts";
 import { asSentence } from "../../../reports/text.ts";
 import { verdictOf } from "../../../reports/verdict.ts";
 import type { Caller } from "../../caller.ts";
@@ -19,7 +19,6 @@ import { Long, nullable, oneOf } from "../../schemas.ts";
 import { askCurves } from "./ask-history.ts";
 import { ChangeData, changeData } from "./changes.ts";
 import { LaggingGroup, laggingGroups } from "./lagging-groups.ts";
-import { values } from "./series.ts";
 import type { Watched } from "./watcher.ts";
 import { Watcher } from "./watcher.ts";
 
@@ -44,6 +43,7 @@ const Overview = Type.Object(
     problems: Sentences("The findings of `gofka cluster health`."),
     warnings: Sentences("Risks that may have been accepted."),
     hidden: Sentences("Parts that are missing, and why."),
+    may_describe_cluster: Type.Boolean(),
     has_history: Type.Boolean({ description: "False for Apache Kafka." }),
     bootstrap_servers: Type.String({
       description: "The brokers' addresses, as this server sees them.",
@@ -55,9 +55,6 @@ const Overview = Type.Object(
     group_count: nullable(Count),
     stored_bytes: nullable(
       Type.Integer({ description: "Size of all replicas. Null while loading or hidden." }),
-    ),
-    records_per_second: values(
-      "Records written in the last hour, in 10-second steps, oldest first.",
     ),
     lagging_groups: nullable(
       Type.Array(LaggingGroup, { description: "Up to five. Null while loading." }),
@@ -88,8 +85,8 @@ class Overviews {
     | { versions: string; untilMs: number; overview: Promise<Static<typeof Overview>> }
     | undefined;
   #short = { versions: "", untilMs: 0, topics: [] as readonly ShortTopic[] };
-  /** Time series of the current step, by group id. Null stands for the cluster. */
-  #curves = { step: 0, bySubject: new Map<string | null, Curves | undefined>() };
+  /** Time series of the current step, by group id. */
+  #curves = { step: 0, bySubject: new Map<string, Curves | undefined>() };
 
   constructor(caller: Caller) {
     this.#caller = caller;
@@ -125,9 +122,9 @@ class Overviews {
     const mayDescribeCluster = operations.includes(AclOperationTypes.DESCRIBE);
     const topics = [...known.values.values()];
     const own = topics.filter(({ isInternal }) => !isInternal);
-    const curvesOf = async (group: string | null) =>
+    const curvesOf = async (group: string) =>
       recent === null ? undefined : await this.#curvesOf(group);
-    const [health, { hidden, ...groups }, sizes, total] = await Promise.all([
+    const [health, { hidden, ...groups }, sizes] = await Promise.all([
       checkClusterHealth(admin, {
         topics: async () => topics,
         shortTopics: (...args) => this.#shortTopics(versions, ...args),
@@ -135,7 +132,6 @@ class Overviews {
       }),
       this.#groups(curvesOf),
       mayDescribeCluster ? this.#catalog.sizes.soon() : undefined,
-      curvesOf(null),
     ]);
     const denied =
       "You need DESCRIBE on the cluster to see its disks, quorum and throughput. The figures cover only the topics and groups that you may describe.";
@@ -144,6 +140,7 @@ class Overviews {
       problems: health.problems.map(asSentence),
       warnings: health.warnings.map(asSentence),
       hidden: [...(mayDescribeCluster ? [] : [denied]), ...hidden],
+      may_describe_cluster: mayDescribeCluster,
       has_history: recent !== null,
       bootstrap_servers: cluster.brokers
         .map(({ host, port }) => `${host.includes(":") ? `[${host}]` : host}:${port}`)
@@ -156,7 +153,6 @@ class Overviews {
         sizes === undefined || sizes.asOfMs === null
           ? null
           : sizes.values.values().reduce((sum, { bytes }) => sum + bytes, 0),
-      records_per_second: perSecond(total, "records"),
       ...groups,
       changes: [],
     };
@@ -175,15 +171,14 @@ class Overviews {
     };
   }
 
-  async #curvesOf(group: string | null): Promise<Curves | undefined> {
+  async #curvesOf(group: string): Promise<Curves | undefined> {
     const step = Math.floor(wallMs() / stepMsOf("hour"));
     if (this.#curves.step !== step) this.#curves = { step, bySubject: new Map() };
     const { bySubject } = this.#curves;
     if (!bySubject.has(group)) {
-      const subject = group === null ? { total: true } : { group };
       bySubject.set(
         group,
-        await askCurves(this.#caller.admin, { ...subject, curves: "hour" }).catch(orNothing),
+        await askCurves(this.#caller.admin, { group, curves: "hour" }).catch(orNothing),
       );
     }
     return bySubject.get(group);
