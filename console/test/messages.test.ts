@@ -107,7 +107,7 @@ describe("messages in the console", needsChromium, () => {
       .waitFor();
     await filter.fill("value.total > 247");
     await filter.press("Enter");
-    await page.getByText("Found 3 in 50 messages").waitFor();
+    await page.getByText("3 matches. Searched 50 messages").waitFor();
     await button(page, "Export").click();
     const [download] = await Promise.all([
       page.waitForEvent("download"),

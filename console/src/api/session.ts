@@ -4,7 +4,7 @@ import { computed, signal } from "@preact/signals";
 import { clusterName, moment } from "../address/location.ts";
 import type { ApiFailure } from "./client.ts";
 import { apiEvents, asFailure, call } from "./client.ts";
-import type { Session } from "./operations.ts";
+import type { Session, SessionCluster } from "./operations.ts";
 
 const RETRY_MS = 2_000;
 
@@ -30,6 +30,12 @@ export const whyReadOnly = computed(() => {
 
 export const canWrite = computed(() => whyReadOnly.value === undefined);
 
+/** An outage of the cluster on the page keeps its screens. The frame's banner reports it. */
+function lastKnown(next: SessionCluster): SessionCluster {
+  const shown = currentCluster.peek();
+  return !next.is_reachable && shown?.name === next.name && shown.is_signed_in ? shown : next;
+}
+
 let timer: number | undefined;
 let isLoading = false;
 
@@ -39,7 +45,8 @@ export async function loadSession(): Promise<void> {
   isLoading = true;
   clearTimeout(timer);
   try {
-    session.value = await call("getSession", {}, undefined, AbortSignal.timeout(20_000));
+    const { clusters } = await call("getSession", {}, undefined, AbortSignal.timeout(20_000));
+    session.value = { clusters: clusters.map(lastKnown) };
     sessionFailure.value = undefined;
   } catch (error) {
     sessionFailure.value = asFailure(error);

@@ -9,6 +9,7 @@ import type { Query } from "../../api/queries.ts";
 import { Button } from "../buttons.tsx";
 import { TextField } from "../fields.tsx";
 import { formatCount, formatNumber } from "../formats.ts";
+import { useRoom } from "../sizes.ts";
 import { Empty, Failure, Loading, Outdated } from "../states.tsx";
 import type { Column, SortKey } from "./columns.ts";
 import { sortName } from "./columns.ts";
@@ -132,11 +133,36 @@ function useOpenRow<Row>({ list, rowKey }: FrameProps<Row>, key: string | null):
   return last.current;
 }
 
+type DetailProps = {
+  readonly title: ComponentChildren;
+  readonly onClose: () => void;
+  readonly children: ComponentChildren;
+};
+
+function Detail({ title, onClose, children }: DetailProps) {
+  const ref = useRef<HTMLElement>(null);
+  // On a narrow page the details are below the list, and may be out of view.
+  useLayoutEffect(() => {
+    const top = ref.current!.getBoundingClientRect().top;
+    if (top > innerHeight * 0.6) scrollBy(0, top - innerHeight * 0.4);
+  }, []);
+  return (
+    <section ref={ref} class="panel detail" aria-label="Details">
+      <div class="bar">
+        <h2 class="clip spacer">{title}</h2>
+        <Button kind="quiet" isCompact icon="close" label="Close details" onClick={onClose} />
+      </div>
+      {children}
+    </section>
+  );
+}
+
 function TableFrame<Row>(props: FrameProps<Row>) {
   const { list, label, rowKey, href, detail, detailOfKey } = props;
   const { sort, setSort } = useListParameters(list);
   const [rows, set] = useState<ReadonlyMap<string, Row>>(new Map());
   const ref = useRef<HTMLDivElement>(null);
+  useRoom(ref, "[role=grid]");
   const openName = `${list.prefix ?? ""}open`;
   const inAddress = useOptionalParameter(openName);
   const openKey = detail || detailOfKey ? inAddress : null;
@@ -175,13 +201,9 @@ function TableFrame<Row>(props: FrameProps<Row>) {
         <State {...props} />
       </div>
       {content && (
-        <section class="panel detail" aria-label="Details">
-          <div class="bar">
-            <h2 class="clip spacer">{props.detailTitle?.(openKey) ?? "Details"}</h2>
-            <Button kind="quiet" isCompact icon="close" label="Close details" onClick={close} />
-          </div>
+        <Detail title={props.detailTitle?.(openKey) ?? "Details"} onClose={close}>
           {content}
-        </section>
+        </Detail>
       )}
     </div>
   );

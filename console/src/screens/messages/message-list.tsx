@@ -12,6 +12,7 @@ import {
   Table,
   Tag,
   Time,
+  useOptionalParameter,
   visibleText,
 } from "../../kit/index.ts";
 import { MessageDetail } from "./detail.tsx";
@@ -25,11 +26,16 @@ function cellText({ format, text }: RecordContent): string {
   return (format === "hex" ? "0x" : "") + text.slice(0, CELL_LENGTH);
 }
 
-function columnsFor(records: readonly KafkaRecord[]): readonly Column<KafkaRecord>[] {
+/** Beside an open record, the value needs the width more than its size does. */
+function columnsFor(
+  records: readonly KafkaRecord[],
+  hasSize: boolean,
+): readonly Column<KafkaRecord>[] {
   const hasDates = [records[0], records.at(-1)].some((record) =>
     formatTime(record?.timestamp).includes(" "),
   );
-  return [
+  const lastOffset = Math.max(0, ...records.slice(0, 100).map(({ offset }) => offset));
+  const columns: Column<KafkaRecord>[] = [
     {
       ...{ title: "Time", width: hasDates ? 196 : 118, isOptional: true },
       cell: ({ timestamp }) => <Time ms={timestamp} precision="milliseconds" />,
@@ -44,7 +50,7 @@ function columnsFor(records: readonly KafkaRecord[]): readonly Column<KafkaRecor
     {
       title: "Offset",
       isNumber: true,
-      width: 100,
+      width: Math.max(72, 32 + 8 * formatNumber(lastOffset).length),
       isOptional: true,
       cell: ({ offset }) => formatNumber(offset),
     },
@@ -69,6 +75,7 @@ function columnsFor(records: readonly KafkaRecord[]): readonly Column<KafkaRecor
       cell: ({ value }) => <span class="dim">{formatBytes(value?.size)}</span>,
     },
   ];
+  return hasSize ? columns : columns.slice(0, -1);
 }
 
 type Props = {
@@ -82,6 +89,7 @@ type Props = {
 
 export function MessageList({ selection, state, empty }: Props) {
   const { records, notices, error, failingSinceMs } = state;
+  const isOpen = useOptionalParameter("open") !== null;
   const detailOfKey = (key: string, preview: KafkaRecord | undefined) => {
     const place = parsePlace(key);
     return place && <MessageDetail key={key} {...{ selection, place, preview }} />;
@@ -99,7 +107,7 @@ export function MessageList({ selection, state, empty }: Props) {
         query={{ data: records, error, failingSinceMs, refresh: () => {} }}
         needs="Read on the topic"
         rowKey={formatPlace}
-        columns={columnsFor(records ?? [])}
+        columns={columnsFor(records ?? [], !isOpen)}
         empty={empty}
         detailOfKey={detailOfKey}
         detailTitle={(key) => placeTitle(parsePlace(key)!)}

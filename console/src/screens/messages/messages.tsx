@@ -35,8 +35,8 @@ function scanSentence({ filter, from }: Selection, state: ScanState): string {
     matched > records.length ? ` The list keeps the last ${formatNumber(records.length)}.` : "";
   if (filter !== "") {
     const searched = status === "complete" ? all : `${formatNumber(scanned)} of ${all}`;
-    const took = status === "running" ? " so far" : `, in ${formatDuration(Math.round(tookMs))}`;
-    return `Found ${formatNumber(matched)} in ${searched}${took}.${dropped}`;
+    const took = status === "running" ? "so far" : `in ${formatDuration(Math.round(tookMs))}`;
+    return `${formatCount(matched, "match", "matches")}. Searched ${searched} ${took}.${dropped}`;
   }
   const order = from === "newest" ? "newest" : "oldest";
   if (status !== "complete") return `The ${order} ${formatNumber(matched)} of ${all}.${dropped}`;

@@ -1,6 +1,8 @@
 // Encodes records for the API's produce route. The request is assembled as text, because parsing a
 // user's JSON would round its large numbers.
 
+import { compact } from "../../../../src/records/json-text.ts";
+
 export type Encoding = "text" | "json" | "hex" | "base64" | "schema" | "null";
 
 /** A key, a value, or a header's value. */
@@ -74,7 +76,9 @@ function partJson(part: Part): string {
     return JSON.stringify({ type: "BINARY", data: base64Of(part) });
   }
   if (encoding === "null") return "null";
-  if (encoding !== "schema") return JSON.stringify({ type: "STRING", data: text });
+  if (encoding !== "schema") {
+    return JSON.stringify({ type: "STRING", data: encoding === "json" ? compact(text) : text });
+  }
   const source = /^\d{1,9}$/.test(schema)
     ? `"schema_id":${Number(schema)}`
     : `"subject":${JSON.stringify(schema)}`;

@@ -16,6 +16,7 @@ import {
   useAction,
   useQuery,
 } from "../../kit/index.ts";
+import { indentJson } from "../messages/layouts.ts";
 import type { Place } from "../messages/place.ts";
 import { formatPlace } from "../messages/place.ts";
 import type { Encoding, Entry, Header, Part } from "./entries.ts";
@@ -37,8 +38,14 @@ function partOf(content: RecordContent | null, bytes?: RecordContent | null): Pa
   if (content === null) return NULL_PART;
   const { format, schema_id: schemaId, text, is_truncated } = content;
   const encoding = schemaId === null ? (format as Encoding) : "schema";
+  const isIndented = bytes && (encoding === "json" || encoding === "schema");
+  const shown = isIndented
+    ? indentJson(text)
+        .map((piece) => piece.text)
+        .join("")
+    : text;
   return {
-    ...{ encoding, text: is_truncated ? "" : text },
+    ...{ encoding, text: is_truncated ? "" : shown },
     ...(schemaId !== null && { schema: `${schemaId}` }),
     ...(bytes && { original: bytes.text }),
   };
@@ -60,6 +67,8 @@ function hintOf({ encoding, text, original }: Part, label: string): string | und
   if (original && text === "") {
     return `The original (${formatBytes((original.length * 3) / 4)}) is too large to edit. It's sent unchanged, unless you type here.`;
   }
+  if (encoding === "json" && original === undefined)
+    return "It's sent without indentation. Choose Text to keep every space.";
   if (text.includes("\r"))
     return "Editing removes the carriage returns. Unedited, it's sent byte for byte.";
   return label === "Key" && text === "" && original === undefined
@@ -248,7 +257,7 @@ function MessageForm({ topic, partitions, initial }: Props & { readonly initial:
         headers={entry.headers}
         onChange={(headers) => setEntry({ ...entry, headers })}
       />
-      <div class="produce-partition">
+      <div class="row produce-send">
         <TextField
           label="Partition"
           type="number"
@@ -258,17 +267,15 @@ function MessageForm({ topic, partitions, initial }: Props & { readonly initial:
           value={partition}
           onChange={setPartition}
         />
-      </div>
-      <div class="row">
         <Button type="submit" kind="primary" writes>
           Produce
         </Button>
         <span class="dim small hide-small">
           or <kbd>Ctrl</kbd> <kbd>Enter</kbd>
         </span>
+        <div role="status">{result && <Written topic={topic} result={result} />}</div>
       </div>
       {error && <Notice tone="bad">{error}</Notice>}
-      <div role="status">{result && <Written topic={topic} result={result} />}</div>
     </form>
   );
 }
