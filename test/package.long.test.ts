@@ -116,12 +116,16 @@ describe("the package", () => {
         const headers = { "content-type": "application/json" };
         const topic = { method: "POST", headers, body: '{"topic_name": "a"}' };
         const responses = [await get(script), await get("/v3/clusters/gofka/topics", topic)];
+        responses.push(await get('/v3/clusters/gofka/topics/a/records?filter=key matches "a+"'));
         console.log(responses.map(({ status }) => status).join());
       });
     `;
-    assert.deepEqual(project.runFile("console.cjs", program), { status: 0, output: "200,201\n" });
+    assert.deepEqual(project.runFile("console.cjs", program), {
+      status: 0,
+      output: "200,201,200\n",
+    });
     const notices = join(project.folder, "node_modules/gofka/dist/THIRD-PARTY-NOTICES.txt");
-    for (const name of ["fastify", "preact"]) {
+    for (const name of ["fastify", "protobufjs", "preact"]) {
       assert.match(readFileSync(notices, "utf8"), new RegExp(`^${name} \\d`, "m"));
     }
   });

@@ -117,6 +117,31 @@ const grpcAsFile: Plugin = {
   },
 };
 
+/** Large packages that only the REST API and record filters need. */
+const LARGE_PACKAGE = /^(?:fastify|typebox|openid-client|protobufjs|re2js)\b/;
+/** The specifiers with which the scripts import each large package. */
+const largeImports = new Map<string, Set<string>>();
+
+/** Gives each large package one file, which all scripts share and load on first use. */
+const largePackagesAsFiles: Plugin = {
+  name: "large packages as files",
+  setup(build) {
+    build.onResolve({ filter: /^/, namespace: "loader" }, ({ path }) => ({ path, external: true }));
+    build.onResolve({ filter: LARGE_PACKAGE }, ({ path, namespace }) => {
+      return { path, namespace: namespace === "facade" ? "loader" : "facade" };
+    });
+    // Without this step, a default import would get all of the package's exports.
+    build.onLoad({ filter: /^/, namespace: "facade" }, ({ path }) => ({
+      contents: `export * from "${path}"; export { default } from "${path}";`,
+    }));
+    build.onLoad({ filter: /^/, namespace: "loader" }, ({ path }) => {
+      const [name] = LARGE_PACKAGE.exec(path)!;
+      largeImports.set(name, (largeImports.get(name) ?? new Set<string>()).add(path));
+      return { contents: `module.exports = require("./package-${name}.cjs")["${path}"];` };
+    });
+  },
+};
+
 /** Only the sources bundle the console at runtime. The package has it built. */
 const withoutConsoleBundler: Plugin = {
   name: "without the console's bundler",
@@ -183,7 +208,12 @@ async function bundleScript(wanted: Script): Promise<readonly string[]> {
     entryNames: `${name}-[hash]`,
     outExtension: { ".js": ".cjs" },
     external: external.filter((each) => each !== "piscina" || hasPiscina !== true),
-    plugins: [grpcAsFile, withoutConsoleBundler, ...(asks === undefined ? [] : [asFiles(asks)])],
+    plugins: [
+      grpcAsFile,
+      largePackagesAsFiles,
+      withoutConsoleBundler,
+      ...(asks === undefined ? [] : [asFiles(asks)]),
+    ],
     define: { "import.meta.url": "importMetaUrl" },
     banner: { js: hasPiscina === true ? `${scriptBanner} ${piscinaBanner}` : scriptBanner },
     format: "cjs",
@@ -237,6 +267,25 @@ async function bundleGrpc(): Promise<readonly string[]> {
     outExtension: { ".js": ".cjs" },
     // Only channelz and ORCA load it, and both are off.
     external: ["@grpc/proto-loader"],
+    format: "cjs",
+  });
+  return Object.keys(metafile.inputs);
+}
+
+/** Call this after the scripts have been bundled. */
+async function bundleLargePackage(
+  name: string,
+  specifiers: Set<string>,
+): Promise<readonly string[]> {
+  const lines = [...specifiers]
+    .toSorted()
+    .map((each) => `exports["${each}"] = require("${each}");`);
+  const { metafile } = await build({
+    ...common,
+    stdin: { contents: lines.join("\n"), resolveDir: "." },
+    entryNames: `package-${name}`,
+    outExtension: { ".js": ".cjs" },
+    external,
     format: "cjs",
   });
   return Object.keys(metafile.inputs);
@@ -439,6 +488,9 @@ if (!values.client) {
   );
 }
 const inputs = (await Promise.all(bundles)).flat();
+for (const [name, specifiers] of largeImports) {
+  inputs.push(...(await bundleLargePackage(name, specifiers)));
+}
 if (values.client) copyFileSync("LICENSE", `${dist}/LICENSE`);
 writeFileSync(`${dist}/THIRD-PARTY-NOTICES.txt`, notices(inputs));
 writeTypes();

@@ -8,9 +8,10 @@ import { parseConfigValue } from "./config-value.ts";
 import { contradictions } from "./contradictions.ts";
 import type { GroupSettings } from "./group-config.ts";
 import { groupSettings } from "./group-config.ts";
-import { apiProblems } from "./api-config.ts";
-import type { HttpSettings, TracingSettings } from "./monitoring-config.ts";
-import { httpSettings, tracingSettings } from "./monitoring-config.ts";
+import type { HttpSettings } from "./http-config.ts";
+import { httpProblems, httpSettings } from "./http-config.ts";
+import type { TracingSettings } from "./monitoring-config.ts";
+import { tracingSettings } from "./monitoring-config.ts";
 import type { InitialUser } from "./login-config.ts";
 import { parseInitialUsers } from "./login-config.ts";
 import {
@@ -165,7 +166,7 @@ export function resolveBrokerSettings(properties: Properties): ResolvedBroker {
   const listener = resolveListeners(levels, reader, notes);
   const tls = listener === undefined ? null : controllerTlsOf(levels, listener);
   if (tls !== null && !("key" in tls)) notes.problems.push(...tls);
-  if (listener !== undefined) notes.problems.push(...apiProblems(reader, listener.listeners));
+  if (listener !== undefined) notes.problems.push(...httpProblems(reader, listener.listeners));
   if (listener === undefined || notes.problems.length > 0) return { problems: notes.problems };
   const clients = listener.listeners.some(({ security }) => security?.tls);
   notes.warnings.push(...tlsWarnings(properties, { controllers: listener.controllerTls, clients }));

@@ -1,49 +1,6 @@
-// Settings for the HTTP endpoint (`gofka.http.*`) and for tracing (`gofka.tracing.*`).
+// Settings for tracing (`gofka.tracing.*`), and checks for settings that hold URLs and headers.
 
-import { withoutBrackets } from "../../protocol/src/base/bootstrap-address.ts";
-import { isLoopback } from "../base/loopback.ts";
-import type { TlsSettings } from "../../protocol/src/base/tls-settings.ts";
-import type { ApiSettings } from "./api-config.ts";
-import { apiSettings, tlsListenerOf } from "./api-config.ts";
 import type { ConfigReader } from "./config-value.ts";
-import type { ListenerSettings } from "./listeners.ts";
-
-export type HttpSettings = {
-  readonly host: string;
-  /** 0 picks a free port. */
-  readonly port: number;
-  /** Host names that requests may use. */
-  readonly names: readonly string[];
-  /** Maximum number of topics with their own metric series. */
-  readonly metricsTopicsMax: number;
-  /** Null for plain HTTP. */
-  readonly tls: TlsSettings | null;
-  /** Null if the REST API and the console are off. */
-  readonly api: ApiSettings | null;
-};
-
-/** Returns null if HTTP is off. */
-export function httpSettings(
-  reader: ConfigReader,
-  listeners: readonly ListenerSettings[],
-): HttpSettings | null {
-  const port = reader.numberOrNull("gofka.http.port");
-  if (port === null) return null;
-  const advertised = listeners.flatMap((each) => each.advertised?.host || []);
-  const names = new Set([...reader.list("gofka.http.names"), ...advertised]);
-  const host = withoutBrackets(reader.string("gofka.http.host"));
-  const hasApi = reader.value("gofka.http.api") ?? isLoopback(host);
-  const tls = tlsListenerOf(reader, listeners)?.security?.tls;
-  return {
-    host,
-    port,
-    names: [...names],
-    metricsTopicsMax: reader.number("gofka.metrics.topics.max"),
-    // Health checks and other logins have no certificate, so the handshake can't require one.
-    tls: tls ? { ...tls, clientAuth: tls.clientAuth === "none" ? "none" : "requested" } : null,
-    api: hasApi === true ? apiSettings(reader, listeners) : null,
-  };
-}
 
 export type TracingSettings = {
   /** URL of a collector that accepts OTLP over HTTP. */

@@ -11,7 +11,7 @@ import type { TLSSocket } from "node:tls";
 import type { MessagePort } from "node:worker_threads";
 import { MessageChannel, Worker } from "node:worker_threads";
 import { clearTimeout, setTimeout } from "../../protocol/src/base/timers.ts";
-import type { ApiSettings } from "../config/api-config.ts";
+import type { ApiSettings } from "../config/http-config.ts";
 import { PortStream } from "./port-stream.ts";
 import { json, send } from "./route.ts";
 

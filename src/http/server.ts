@@ -12,7 +12,7 @@ import { errorText } from "../../protocol/src/base/error-text.ts";
 import { clearTimeout, setTimeout } from "../../protocol/src/base/timers.ts";
 import type { TlsSettings } from "../../protocol/src/base/tls-settings.ts";
 import { isLoopback } from "../base/loopback.ts";
-import type { HttpSettings } from "../config/monitoring-config.ts";
+import type { HttpSettings } from "../config/http-config.ts";
 import { apiPaths, ApiRelay } from "./api-relay.ts";
 import type { AskNode } from "./node-link.ts";
 import { linkToNode } from "./node-link.ts";

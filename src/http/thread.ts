@@ -6,7 +6,7 @@ import type { MessagePort } from "node:worker_threads";
 import { MessageChannel, Worker } from "node:worker_threads";
 import { StartRefused } from "../base/start-refused.ts";
 import { clearTimeout, setTimeout } from "../../protocol/src/base/timers.ts";
-import type { HttpSettings } from "../config/monitoring-config.ts";
+import type { HttpSettings } from "../config/http-config.ts";
 import type { Logger, SocketAddress } from "../runtime/ports.ts";
 import type { NodeReply, NodeAnswers, Question, Reply } from "./node-link.ts";
 import type { HttpStatus, HttpThreadData } from "./server.ts";

@@ -8,7 +8,7 @@ import type { Operation, OperationResult } from "../actors/internal-link/message
 import type { Steps } from "../base/steps.ts";
 import { runSteps } from "../base/steps.ts";
 import type { BrokerSettings } from "../config/broker-config.ts";
-import type { HttpSettings } from "../config/monitoring-config.ts";
+import type { HttpSettings } from "../config/http-config.ts";
 import type { NodeAnswers } from "../http/node-link.ts";
 import type { HttpThread } from "../http/thread.ts";
 import { startHttp } from "../http/thread.ts";

@@ -3,6 +3,7 @@
 
 import assert from "node:assert/strict";
 import { once } from "node:events";
+import { Agent } from "node:http";
 import { join } from "node:path";
 import type { TestContext } from "node:test";
 import { describe, it } from "node:test";
@@ -88,6 +89,18 @@ describe("a node's REST API", () => {
     await Promise.all([once(thread, "exit"), thread.terminate()]);
     await eventually("the connections are closed", async () => (await openConnections()) === 0);
     assert.equal(await api.principal(), "User:ANONYMOUS");
+  });
+
+  it("answers health checks when the API has all the connections that it may have", async (t) => {
+    await using api = await startWithApi();
+    const statuses = [];
+    for (let count = 0; count <= 512; count++) {
+      const agent = new Agent({ keepAlive: true });
+      t.after(() => agent.destroy());
+      statuses.push((await api.get(CLUSTER, { agent })).status);
+    }
+    assert.deepEqual(statuses.slice(-2), [200, 503]);
+    assert.equal((await api.get("/health/ready")).status, 200);
   });
 
   it("turns away an address that max.connections.per.ip shuts out", async () => {

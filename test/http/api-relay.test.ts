@@ -9,7 +9,7 @@ import type { TestContext } from "node:test";
 import { describe, it } from "node:test";
 import type { Worker } from "node:worker_threads";
 import { MessageChannel } from "node:worker_threads";
-import type { ApiSettings } from "../../src/config/api-config.ts";
+import type { ApiSettings } from "../../src/config/http-config.ts";
 import { ApiRelay } from "../../src/http/api-relay.ts";
 import { json } from "../../src/http/route.ts";
 import { httpServer } from "../../src/http/server.ts";

@@ -149,13 +149,12 @@ export const layers: readonly Layer[] = [
     [
       ...base,
       "src/metrics",
-      "type src/config/monitoring-config.ts",
+      "type src/config/http-config.ts",
       `${kafka}/history-query.ts`,
       "type src/node/health.ts",
       "type src/node/node-report.ts",
       "type src/runtime",
       "type src/actors",
-      "type src/config/api-config.ts",
     ],
     node("fs", "http", "net", "os", "stream", "tls", "worker_threads", "zlib"),
   ),
@@ -168,7 +167,7 @@ export const layers: readonly Layer[] = [
       "src/rest",
       "src/actors/internal-link/messages.ts",
       "src/config/principal-rules.ts",
-      "type src/config/api-config.ts",
+      "type src/config/http-config.ts",
       "type src/http",
       "type src/runtime",
     ],
@@ -197,6 +196,7 @@ export const layers: readonly Layer[] = [
   ),
 
   layer("console/src", ["src/records/json-text.ts"], [], ["preact", "@preact/signals", "uplot"]),
+  layer("console/bundle.ts", [], node("path"), ["esbuild"]),
 
   layer(
     "src/tracing",

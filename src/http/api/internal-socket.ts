@@ -50,16 +50,17 @@ class InternalSocket extends Duplex {
   }
 
   override _writev(chunks: { chunk: Uint8Array }[], done: () => void): void {
-    void this.#send(joined(chunks.map(({ chunk }) => chunk))).then(done);
+    void this.#send(joined(chunks.map(({ chunk }) => chunk)), done);
   }
 
   /** Leaves a failure to the pending read, which may still deliver the last response. */
-  async #send(all: Uint8Array): Promise<void> {
+  async #send(all: Uint8Array, done: () => void): Promise<void> {
     for (let at = 0; at < all.length; at += CHUNK_BYTES_MAX) {
       // Posting a view would copy its whole buffer.
       const bytes = joined([all.subarray(at, at + CHUNK_BYTES_MAX)]);
-      if (!(await this.#operate({ do: "write", bytes })).ok) return;
+      if (!(await this.#operate({ do: "write", bytes })).ok) break;
     }
+    done();
   }
 
   override _final(done: () => void): void {

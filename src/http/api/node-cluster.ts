@@ -7,7 +7,7 @@ import { ClientError, Kafka } from "../../../clients/node/src/index.ts";
 import { wallMs } from "../../../protocol/src/base/timers.ts";
 import type { Origin } from "../../actors/internal-link/messages.ts";
 import { subjectOf } from "../../base/distinguished-name.ts";
-import type { ApiSettings } from "../../config/api-config.ts";
+import type { ApiSettings } from "../../config/http-config.ts";
 import { PrincipalRules } from "../../config/principal-rules.ts";
 import type { Cluster, Credentials, Login } from "../../rest/cluster.ts";
 import { ApiError } from "../../rest/errors.ts";
@@ -78,6 +78,8 @@ export class NodeCluster implements Cluster {
   }
 
   async #byToken(value: string, host: string): Promise<Login> {
+    // Other characters could add fields to the SASL message, including a second token.
+    if (!/^[\w.~+/=-]+$/.test(value)) throw unauthorized("the token is malformed");
     const sasl = { mechanism: "oauthbearer", oauthBearerProvider: () => ({ value }) } as const;
     const claims = claimsOf(value);
     const expiresMs = Number(claims["exp"]) * 1000;

@@ -10,7 +10,7 @@ import {
   setTimeout,
   wallMs,
 } from "../../../protocol/src/base/timers.ts";
-import type { HttpSettings } from "../../config/monitoring-config.ts";
+import type { HttpSettings } from "../../config/http-config.ts";
 import type { ProcessFacts } from "../../metrics/facts.ts";
 import { Facts, Memory } from "../../metrics/facts.ts";
 import { metrics } from "../../metrics/index.ts";

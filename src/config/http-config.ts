@@ -1,9 +1,26 @@
-// Settings for a node's REST API. It has no logins of its own: each kind of credentials is checked
-// by a listener that accepts it, so HTTP allows nothing that Kafka's protocol doesn't.
+// Settings for the HTTP port (`gofka.http.*`). The REST API has no logins of its own: a listener
+// checks each kind of credentials, so HTTP allows nothing that Kafka's protocol doesn't.
 
+import { withoutBrackets } from "../../protocol/src/base/bootstrap-address.ts";
+import type { TlsSettings } from "../../protocol/src/base/tls-settings.ts";
+import { isLoopback } from "../base/loopback.ts";
 import type { ConfigReader } from "./config-value.ts";
 import { knowsClients } from "./listener-security.ts";
 import type { ListenerSettings } from "./listeners.ts";
+
+export type HttpSettings = {
+  readonly host: string;
+  /** 0 picks a free port. */
+  readonly port: number;
+  /** Host names that requests may use. */
+  readonly names: readonly string[];
+  /** Maximum number of topics with their own metric series. */
+  readonly metricsTopicsMax: number;
+  /** Null for plain HTTP. */
+  readonly tls: TlsSettings | null;
+  /** Null if the REST API and the console are off. */
+  readonly api: ApiSettings | null;
+};
 
 export type ApiSettings = {
   /** The listener for callers without credentials, or null if they must log in. */
@@ -21,14 +38,37 @@ export type ApiSettings = {
 const LOGINS = "gofka.http.login.listeners";
 const TLS = "gofka.http.tls.listener";
 
-export function tlsListenerOf(
+/** Returns null if HTTP is off. */
+export function httpSettings(
+  reader: ConfigReader,
+  listeners: readonly ListenerSettings[],
+): HttpSettings | null {
+  const port = reader.numberOrNull("gofka.http.port");
+  if (port === null) return null;
+  const advertised = listeners.flatMap((each) => each.advertised?.host || []);
+  const names = new Set([...reader.list("gofka.http.names"), ...advertised]);
+  const host = withoutBrackets(reader.string("gofka.http.host"));
+  const hasApi = reader.value("gofka.http.api") ?? isLoopback(host);
+  const tls = tlsListenerOf(reader, listeners)?.security?.tls;
+  return {
+    host,
+    port,
+    names: [...names],
+    metricsTopicsMax: reader.number("gofka.metrics.topics.max"),
+    // Health checks and other logins have no certificate, so the handshake can't require one.
+    tls: tls ? { ...tls, clientAuth: tls.clientAuth === "none" ? "none" : "requested" } : null,
+    api: hasApi === true ? apiSettings(reader, listeners) : null,
+  };
+}
+
+function tlsListenerOf(
   reader: ConfigReader,
   listeners: readonly ListenerSettings[],
 ): ListenerSettings | undefined {
   return listeners.find(({ name }) => name === reader.stringOrNull(TLS)?.toUpperCase());
 }
 
-export function apiSettings(reader: ConfigReader, all: readonly ListenerSettings[]): ApiSettings {
+function apiSettings(reader: ConfigReader, all: readonly ListenerSettings[]): ApiSettings {
   const named = reader.list(LOGINS).map((name) => name.toUpperCase());
   const https = tlsListenerOf(reader, all);
   const requiresCertificate = ({ security }: ListenerSettings): boolean =>
@@ -60,7 +100,7 @@ export function apiSettings(reader: ConfigReader, all: readonly ListenerSettings
 }
 
 /** Returns one line for each setting that names an unusable listener. */
-export function apiProblems(
+export function httpProblems(
   reader: ConfigReader,
   listeners: readonly ListenerSettings[],
 ): readonly string[] {
