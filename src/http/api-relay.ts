@@ -81,7 +81,12 @@ export class ApiRelay {
       streams.delete(stream);
     });
     response.once("close", () => stream.destroy());
-    forward(request, response, stream);
+    try {
+      forward(request, response, stream);
+    } catch (error) {
+      // Node's client refuses some requests that its server accepts. That must not end this thread.
+      refuse(response, 400, `invalid request: ${(error as Error).message}`);
+    }
   }
 
   /** Returns undefined for a new connection beyond the limit. */

@@ -5,6 +5,7 @@ import assert from "node:assert/strict";
 import { once } from "node:events";
 import type { IncomingMessage } from "node:http";
 import type { AddressInfo, Socket } from "node:net";
+import { connect } from "node:net";
 import type { TestContext } from "node:test";
 import { describe, it } from "node:test";
 import type { Worker } from "node:worker_threads";
@@ -85,6 +86,14 @@ describe("the relay to the API thread", () => {
     const [[response]] = await Promise.all([once(request, "response"), once(request, "finish")]);
     assert.deepEqual([response.statusCode, String(await response.toArray())], [413, "too large"]);
     request.destroy();
+  });
+
+  it("rejects a request that can't be relayed, and keeps serving", async (t) => {
+    const { server, get } = await serve(t);
+    const socket = connect((server.address() as AddressInfo).port, "127.0.0.1");
+    socket.write("GET /v3/x HTTP/1.1\r\nhost: localhost\r\ntrailer: digest\r\n\r\n");
+    assert.match(String(await socket.toArray()), /^HTTP\/1\.1 400 /);
+    assert.equal((await get("/v3/x")).status, 200);
   });
 
   it("answers health checks while many streams are open and the API thread is stuck", async (t) => {
