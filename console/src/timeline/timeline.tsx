@@ -5,8 +5,8 @@ import { useRef, useState } from "preact/hooks";
 import {
   announce,
   Button,
+  Dialog,
   formatTime,
-  FormDialog,
   fromInputTime,
   moment,
   SelectField,
@@ -70,22 +70,33 @@ function usePeriod(chosen: Range | undefined, atMs: number | null) {
 
 function MomentDialog({ onClose }: { readonly onClose: () => void }) {
   const [text, setText] = useState(toInputTime(moment.value ?? Date.now()));
-  const ms = fromInputTime(text);
-  const show = async (): Promise<void> => {
-    if (!(ms >= 0 && ms <= Date.now())) throw new Error("enter a complete time in the past");
+  const [error, setError] = useState<string | undefined>(undefined);
+  const submit = (event: Event): void => {
+    event.preventDefault();
+    const ms = fromInputTime(text);
+    if (!(ms >= 0 && ms <= Date.now())) return setError("Enter a complete time in the past.");
     setMoment(ms);
+    onClose();
   };
+  const hint = timeZone.value === "utc" ? "In UTC." : "In your local time.";
   return (
-    <FormDialog title="Go to a moment" action="Show this moment" onSubmit={show} onClose={onClose}>
-      <TextField
-        type="datetime-local"
-        label="Time"
-        hint={timeZone.value === "utc" ? "In UTC." : "In your local time."}
-        autofocus
-        value={text}
-        onChange={setText}
-      />
-    </FormDialog>
+    <Dialog title="Go to a moment" onClose={onClose}>
+      <form class="stack" onSubmit={submit}>
+        <TextField
+          type="datetime-local"
+          label="Time"
+          {...{ hint, error }}
+          value={text}
+          onChange={setText}
+        />
+        <div class="row buttons">
+          <Button onClick={onClose}>Cancel</Button>
+          <Button type="submit" kind="primary">
+            Show this moment
+          </Button>
+        </div>
+      </form>
+    </Dialog>
   );
 }
 
