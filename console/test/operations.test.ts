@@ -90,7 +90,7 @@ suite("nodes", () => {
 
   test("says what a user without permissions can't see, and disables writes if read-only", async () => {
     const page = await browser.open("/guest/nodes");
-    await page.getByText(/quorum are hidden/).waitFor();
+    await page.getByText(/To see disks/).waitFor();
     await press(page.getByRole("link", { name: "Quotas" }));
     await page.getByText(/Ask an administrator for DescribeConfigs/).waitFor();
     await browser.open("/frozen/users");
@@ -235,7 +235,7 @@ suite("ACLs", () => {
   test("says what a deletion takes away, and warns of a lockout", async () => {
     await node.allowViewer("CLUSTER", "kafka-cluster", "ALTER");
     const page = await browser.open("/viewer/acls?type=CLUSTER&search=alter");
-    await row(page, /User:viewer Allow Alter/).waitFor();
+    await row(page, /User:viewer the cluster Allow Alter/).waitFor();
     await press(page.getByRole("grid", { name: "ACLs" }), "Space");
     await tabTo(button(page, "Delete"), "Shift+Tab");
     await page.keyboard.press("Enter");

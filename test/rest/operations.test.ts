@@ -45,7 +45,11 @@ describe("nodes", () => {
   });
 
   test("are listed without disks and controller for a user who may not describe the cluster", async () => {
-    const [row] = (await guest.call("GET", "/node-summaries")).body.data;
+    const {
+      data: [row],
+      notices,
+    } = (await guest.call("GET", "/node-summaries")).body;
+    assert.match(notices[0].message, /disks.*DESCRIBE on the cluster/);
     assert.deepEqual([row.address, row.directories, row.is_controller], [brokers, null, null]);
     assert.equal((await guest.call("GET", "/quorum")).status, 403);
   });

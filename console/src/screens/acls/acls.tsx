@@ -4,7 +4,8 @@ import { useMemo, useState } from "preact/hooks";
 import type { Column, Query } from "../../kit/index.ts";
 import {
   Button,
-  Command,
+  CopyButton,
+  Panel,
   Empty,
   formatCount,
   href,
@@ -25,27 +26,31 @@ import { aclKey, plainAcl } from "./rules.ts";
 import { ClientName, ResourceName, titleOf, typeOptions } from "./wording.tsx";
 
 const columns: readonly Column<Acl>[] = [
-  { title: "Principal", sort: (acl) => acl.principal, cell: (acl) => <ClientName of={acl} /> },
   {
-    title: "Permission",
-    width: 96,
-    sort: (acl) => acl.permission,
-    cell: ({ permission }) => (
-      <Tag tone={permission === "DENY" ? "bad" : "ok"}>{titleOf(permission)}</Tag>
-    ),
-  },
-  {
-    title: "Operation",
-    width: 136,
-    sort: (acl) => acl.operation,
-    cell: (acl) => titleOf(acl.operation),
+    title: "Principal",
+    width: 120,
+    grow: 1,
+    sort: (acl) => acl.principal,
+    cell: (acl) => <ClientName of={acl} />,
   },
   {
     title: "Resource",
-    width: 200,
+    width: 130,
     grow: 2,
     sort: (acl) => `${acl.resource_type} ${acl.resource_name}`,
     cell: (acl) => <ResourceName of={acl} />,
+  },
+  {
+    title: "Operation",
+    width: 170,
+    grow: 1,
+    sort: (acl) => acl.operation,
+    cell: ({ permission, operation }) => (
+      <>
+        {permission === "DENY" ? <Tag tone="bad">Deny</Tag> : <span class="dim">Allow</span>}{" "}
+        {titleOf(operation)}
+      </>
+    ),
   },
 ];
 
@@ -85,28 +90,23 @@ export function AclsScreen() {
 }
 
 function NoAuthorizer() {
-  const setting = "authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer";
+  const settings =
+    "authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer\nsuper.users=User:admin\n";
   return (
     <>
       <PageHeader title="ACLs" />
       <Summary tone="warn">
         This cluster has no authorizer, so every client that can connect can do everything.
       </Summary>
-      <div class="panel">
-        <Empty
-          icon="lock"
-          title="Turn on ACLs"
-          action={
-            <>
-              <Command>{setting}</Command>
-              <Command>super.users=User:admin</Command>
-            </>
-          }
-        >
-          Add these settings to every node, with your own user as a super user, and restart the
-          nodes. Other clients are then denied until an ACL allows them.
-        </Empty>
-      </div>
+      <Panel title="Turn on ACLs" actions={<CopyButton text={settings}>Copy settings</CopyButton>}>
+        <div class="padded stack">
+          <p>
+            Add these settings to every node, with your own user as a super user, and restart the
+            nodes. Other clients are then denied until an ACL allows them.
+          </p>
+          <pre class="acl-changes">{settings}</pre>
+        </div>
+      </Panel>
     </>
   );
 }

@@ -1,6 +1,7 @@
 // Deletes ACLs, after showing what each principal loses or gains.
 
 import {
+  cluster,
   clusterName,
   call,
   ConfirmDialog,
@@ -31,6 +32,12 @@ function consequenceOf({ lost, gained, isLast }: ReturnType<typeof effectOn>): s
   return sentences.filter(Boolean).join(" ") || "The other ACLs already give the same result here.";
 }
 
+/** The ACLs that let the user delete ACLs go last, or the remaining requests would be denied. */
+function rankOf({ resource_type, operation, principal }: Acl): number {
+  if (resource_type !== "CLUSTER" || (operation !== "ALTER" && operation !== "ALL")) return 0;
+  return principal === cluster.value?.principal || principal === "User:*" ? 2 : 1;
+}
+
 export function DeleteAcls({ chosen, existing, onDone, onClose }: Props) {
   const keys = new Set(chosen.map(aclKey));
   const after = existing.filter((acl) => !keys.has(aclKey(acl)));
@@ -38,10 +45,8 @@ export function DeleteAcls({ chosen, existing, onDone, onClose }: Props) {
   const [principal, other] = new Set(chosen.map((acl) => acl.principal));
   const count = formatCount(chosen.length, "ACL");
   const remove = async (): Promise<void> => {
-    // Cluster ACLs go last, because they may be the ones that allow these requests.
-    const onCluster = (acl: Acl): number => Number(acl.resource_type === "CLUSTER");
     try {
-      for (const acl of chosen.toSorted((a, b) => onCluster(a) - onCluster(b)))
+      for (const acl of chosen.toSorted((a, b) => rankOf(a) - rankOf(b)))
         await call("deleteKafkaAcls", plainAcl(acl));
     } finally {
       refreshQueries();

@@ -5,8 +5,6 @@ import { useState } from "preact/hooks";
 import type { Column, ResponseOf } from "../../kit/index.ts";
 import {
   Button,
-  cluster,
-  Command,
   CopyButton,
   Empty,
   formatCount,
@@ -40,7 +38,8 @@ const columns: readonly Column<Connector>[] = [
     cell: (row) => <State state={row.has_failed ? "FAILED" : row.state} />,
   },
   {
-    title: "Tasks running",
+    title: "Tasks",
+    width: 80,
     isNumber: true,
     cell: ({ tasks }) =>
       `${tasks.filter(({ state }) => state === "RUNNING").length} of ${tasks.length}`,
@@ -64,37 +63,26 @@ const columns: readonly Column<Connector>[] = [
 ];
 
 export function ConnectorsScreen() {
-  const hasConnect = cluster.value?.has_connect === true;
-  const list = usePagedList("listConnectors", hasConnect ? {} : null);
+  const list = usePagedList("listConnectors", {});
   return (
     <>
       <PageHeader title="Connectors" />
-      {hasConnect ? (
-        <>
-          {list.data ? <ListSummary list={list.data} /> : !list.error && <Summary />}
-          <PagedTable
-            label="Connectors"
-            list={list}
-            columns={columns}
-            rowKey={(row) => row.connector_name}
-            needs="Describe on the cluster"
-            detailTitle={(name) => <Name>{name}</Name>}
-            detail={(row) => <Detail connector={row} />}
-            empty={
-              <Empty title="No connectors">
-                Create one with <code>POST /connectors</code> in Kafka Connect's own REST API.
-              </Empty>
-            }
-          />
-        </>
-      ) : (
-        <Empty
-          title="Kafka Connect isn't set up for this cluster"
-          action={<Command>gofka console --connect http://localhost:8083</Command>}
-        >
-          Start the console with the URL of a Connect worker to see and restart its connectors.
-        </Empty>
-      )}
+
+      {list.data ? <ListSummary list={list.data} /> : !list.error && <Summary />}
+      <PagedTable
+        label="Connectors"
+        list={list}
+        columns={columns}
+        rowKey={(row) => row.connector_name}
+        needs="Describe on the cluster"
+        detailTitle={(name) => <Name>{name}</Name>}
+        detail={(row) => <Detail connector={row} />}
+        empty={
+          <Empty title="No connectors">
+            Create one with <code>POST /connectors</code> in Kafka Connect's own REST API.
+          </Empty>
+        }
+      />
     </>
   );
 }
@@ -122,7 +110,7 @@ function ListSummary({ list }: { readonly list: List }) {
 function Trace({ text, of }: { readonly text: string | null; readonly of: string }) {
   if (text === null) return null;
   return (
-    <pre class="trace" tabIndex={0} role="group" aria-label={`Error of ${of}`}>
+    <pre class="connector-trace" tabIndex={0} role="group" aria-label={`Error of ${of}`}>
       {visibleText(text)}
     </pre>
   );

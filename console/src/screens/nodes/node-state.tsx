@@ -89,7 +89,7 @@ export function DiskUse({ directory }: { readonly directory: Directory | undefin
 
 export function Gauge({ label, percent }: { readonly label: string; readonly percent: number }) {
   return (
-    <span class="gauge">
+    <span class="node-gauge">
       <Progress label={label} value={percent} max={100} />
       <span class="num">{percent}%</span>
     </span>

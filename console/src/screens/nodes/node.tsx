@@ -14,7 +14,6 @@ import {
   Notice,
   PageHeader,
   Panel,
-  Properties,
   Summary,
   Table,
   Tabs,
@@ -70,22 +69,15 @@ export function NodeScreen({ name, tab }: ScreenProps) {
 function NodeSummary({ node }: { readonly node: Node }) {
   const [problem] = problemsOf(node);
   return (
-    <>
-      <Summary tone={problem?.tone ?? "ok"} detail={problem?.advice}>
-        {problem?.text ??
-          `Node ${node.node_id} is up, and leads ${formatNumber(node.leader_count)} of its ${formatCount(node.replica_count, "partition")}.`}
-      </Summary>
-      <Facts>
-        <Fact label="Leaders" value={formatNumber(node.leader_count)} />
-        <Fact label="Replicas" value={formatNumber(node.replica_count)} />
-        <Fact label="Out of sync" value={formatNumber(node.out_of_sync_count)} />
-        <Fact label="Stored" value={formatBytes(node.size_bytes)} />
-      </Facts>
-    </>
+    <Summary tone={problem?.tone ?? "ok"} detail={problem?.advice}>
+      {problem?.text ??
+        `Node ${node.node_id} is up, and leads ${formatNumber(node.leader_count)} of its ${formatCount(node.replica_count, "partition")}.`}
+    </Summary>
   );
 }
 
-function Disks({ node: { directories } }: { readonly node: Node }) {
+function Disks({ node }: { readonly node: Node }) {
+  const { directories } = node;
   if (directories === null) {
     return (
       <Empty icon="lock" title="You don't have permission to see the disks">
@@ -102,9 +94,17 @@ function Disks({ node: { directories } }: { readonly node: Node }) {
   }
   return (
     <>
-      {directories.map((directory) => (
-        <DirectoryPanel key={directory.path} directory={directory} />
-      ))}
+      <Facts>
+        <Fact label="Leaders" value={formatNumber(node.leader_count)} />
+        <Fact label="Replicas" value={formatNumber(node.replica_count)} />
+        <Fact label="Out of sync" value={formatNumber(node.out_of_sync_count)} />
+        <Fact label="Stored" value={formatBytes(node.size_bytes)} />
+      </Facts>
+      <div class="columns">
+        {directories.map((directory) => (
+          <DirectoryPanel key={directory.path} directory={directory} />
+        ))}
+      </div>
     </>
   );
 }
@@ -130,17 +130,16 @@ function DirectoryPanel({ directory }: { readonly directory: Directory }) {
       actions={directory.is_cordoned && <Tag tone="warn">Gets no new partitions</Tag>}
     >
       {error !== null && <Notice tone="bad">{visibleText(error)}</Notice>}
-      <div class="padded">
-        <Properties
-          of={{
-            Replicas: formatBytes(directory.size_bytes),
-            Free:
-              volume === null
-                ? undefined
-                : `${formatBytes(directory.free_bytes)} of ${formatBytes(volume)}`,
-            Used: volume === null ? undefined : <DiskUse directory={directory} />,
-          }}
-        />
+      <div class="padded node-volume">
+        <p>
+          {formatBytes(directory.size_bytes)} of replicas
+          {volume !== null && (
+            <span class="dim">
+              , {formatBytes(directory.free_bytes)} free of {formatBytes(volume)}
+            </span>
+          )}
+        </p>
+        {volume !== null && <DiskUse directory={directory} />}
       </div>
       {directory.largest_replicas.length > 0 && (
         <Table

@@ -100,12 +100,11 @@ export function NodesScreen() {
         }
       />
       {nodes ? <NodesSummary nodes={nodes} electable={electable} /> : !query.error && <Summary />}
-      {isDenied && (
-        <Notice>
-          Disks, the controller and the quorum are hidden, because they need Describe on the
-          cluster. Counts cover only the topics that you may see.
+      {query.data?.notices.map(({ reason, message }) => (
+        <Notice key={message} tone={reason === "unavailable" ? "warn" : "info"}>
+          {message}
         </Notice>
-      )}
+      ))}
       <Table
         label="Nodes"
         rows={nodes}
@@ -114,8 +113,12 @@ export function NodesScreen() {
         rowKey={(node) => node.node_id}
         href={linkTo}
       />
-      {nodes && !isDenied && <Quorum />}
-      {nodes && <Features />}
+      {nodes && (
+        <div class="columns">
+          {!isDenied && <Quorum />}
+          <Features />
+        </div>
+      )}
       {isElecting && <ElectDialog count={electable} onClose={() => setElecting(false)} />}
     </>
   );

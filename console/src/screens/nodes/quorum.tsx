@@ -18,10 +18,10 @@ type Feature = ResponseOf<"listFeatures">["data"][number];
 const roles = { leader: "Leader", voter: "Voter", observer: "Observer" };
 
 const memberColumns: readonly Column<Member>[] = [
-  { title: "Node", width: 88, cell: (member) => `Node ${member.node_id}` },
+  { title: "Node", width: 76, cell: (member) => `Node ${member.node_id}` },
   {
     title: "Role",
-    width: 164,
+    width: 156,
     grow: 1,
     cell: (member) => (
       <>
@@ -31,15 +31,15 @@ const memberColumns: readonly Column<Member>[] = [
   },
   {
     title: "Address",
-    width: 170,
+    width: 130,
     grow: 2,
     isOptional: true,
     cell: (member) => <Name>{member.addresses.join(", ") || "–"}</Name>,
   },
-  { title: "Entries behind", isNumber: true, cell: (member) => formatNumber(member.lag) },
+  { title: "Lag", width: 72, isNumber: true, cell: (member) => formatNumber(member.lag) },
   {
-    title: "Last caught up",
-    width: 160,
+    title: "Caught up",
+    width: 100,
     isNumber: true,
     isOptional: true,
     cell: (member) => <Time ms={member.last_caught_up_timestamp} />,
@@ -55,7 +55,7 @@ export function Quorum() {
     quorum &&
     `Epoch ${formatNumber(quorum.leader_epoch)}, ${formatCount(quorum.high_watermark, "entry", "entries")} committed`;
   return (
-    <>
+    <div>
       {following < voters.length && (
         <Notice tone="warn">
           Only {following} of {voters.length} voters are active. The quorum needs{" "}
@@ -73,7 +73,7 @@ export function Quorum() {
         columns={memberColumns}
         rowKey={(member) => `${member.node_id} ${member.role} ${member.directory_id}`}
       />
-    </>
+    </div>
   );
 }
 

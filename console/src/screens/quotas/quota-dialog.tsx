@@ -40,7 +40,7 @@ export function QuotaDialog({
   return (
     <FormDialog
       title={quota ? "Change limits" : "Set a quota"}
-      action="Save quota"
+      action={Object.values(entity).includes(null) ? "Save default quota" : "Save quota"}
       canSubmit={changed.length > 0 && fields.every(({ isValid }) => isValid)}
       onSubmit={save}
       onClose={onClose}

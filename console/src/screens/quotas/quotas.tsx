@@ -26,21 +26,25 @@ const textOf = ({ entity }: Quota): string =>
     )
     .join(" ");
 
-const columns: readonly Column<Quota>[] = [
-  {
-    title: "Applies to",
-    width: 200,
-    grow: 1,
-    sort: textOf,
-    cell: ({ entity }) => <EntityName entity={entity} />,
-  },
-  ...limits.map(({ key, title, format }, at): Column<Quota> => ({
-    ...{ title, isNumber: true, isOptional: at > 0, width: 128 },
-    sort: (quota) => quota.limits[key],
-    cell: ({ limits: { [key]: value } }) =>
-      value === undefined ? <span class="dim">–</span> : format(value),
-  })),
-];
+/** Leaves out the limits that no quota uses. */
+function columnsOf(quotas: readonly Quota[] = []): readonly Column<Quota>[] {
+  const used = limits.filter(({ key }) => quotas.some((quota) => quota.limits[key] !== undefined));
+  return [
+    {
+      title: "Applies to",
+      width: 240,
+      grow: 1,
+      sort: textOf,
+      cell: ({ entity }) => <EntityName entity={entity} />,
+    },
+    ...used.map(({ key, title, format }): Column<Quota> => ({
+      ...{ title, isNumber: true, width: key === "controller_mutation_rate" ? 132 : 108 },
+      sort: (quota) => quota.limits[key],
+      cell: ({ limits: { [key]: value } }) =>
+        value === undefined ? <span class="dim">–</span> : format(value),
+    })),
+  ];
+}
 
 export function QuotasScreen() {
   const query = useQuery("listQuotas", {});
@@ -62,7 +66,7 @@ export function QuotasScreen() {
         label="Quotas"
         rows={quotas}
         query={query}
-        columns={columns}
+        columns={columnsOf(quotas)}
         text={textOf}
         rowKey={({ entity }) => JSON.stringify(entity)}
         needs="DescribeConfigs on the cluster"

@@ -9,7 +9,10 @@ import {
   Empty,
   formatBytes,
   formatCount,
+  href,
   mutate,
+  Notice,
+  useQuery,
   PagedTable,
   PageHeader,
   setParameters,
@@ -20,7 +23,7 @@ import {
 } from "../../kit/index.ts";
 import { Gauge } from "../nodes/node-state.tsx";
 import type { Move } from "./moves.tsx";
-import { moveColumns, moveKey } from "./moves.tsx";
+import { addedBy, moveColumns, moveKey } from "./moves.tsx";
 import { Planner } from "./planner.tsx";
 
 type Bytes = Pick<Move, "copied_bytes" | "total_bytes">;
@@ -66,6 +69,7 @@ export function ReassignmentsScreen() {
         }
       />
       {list.data ? <Overall totals={list.data} /> : !list.error && <Summary />}
+      {count > 0 && <Stalls moves={list.loadedRows} />}
       <PagedTable
         label="Reassignments"
         list={list}
@@ -126,6 +130,23 @@ function Overall({ totals }: { readonly totals: ResponseOf<"listPartitionMoves">
     <Summary detail={detail}>
       {moving}, with {formatBytes(total - copied)} left to copy.
     </Summary>
+  );
+}
+
+/** A move to a node that is down never ends, and the cluster reports no error for it. */
+function Stalls({ moves }: { readonly moves: readonly Move[] }) {
+  const { data } = useQuery("listNodeSummaries", {});
+  const targets = new Set(moves.flatMap(addedBy));
+  const down = data?.data.filter((node) => node.is_fenced && targets.has(node.node_id)) ?? [];
+  return (
+    <>
+      {down.map(({ node_id: id }) => (
+        <Notice key={id} tone="warn">
+          <a href={href(["nodes", id])}>Node {id}</a> is down or fenced, so the moves to it can't
+          finish. Start it, or cancel them.
+        </Notice>
+      ))}
+    </>
   );
 }
 

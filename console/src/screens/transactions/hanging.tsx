@@ -29,6 +29,7 @@ const columns: readonly Column<Transaction>[] = [
     title: "Starts at offset",
     width: 120,
     isNumber: true,
+    isOptional: true,
     cell: (row) => formatNumber(row.start_offset),
   },
   {
@@ -55,7 +56,7 @@ export function Hanging() {
   const query = useQuery("listHangingTransactions", {}, { everyMs: Infinity, timeoutMs: 120_000 });
   const [chosen, setChosen] = useState<Transaction | undefined>(undefined);
   const abortColumn: Column<Transaction> = {
-    ...{ title: "Actions", hidesTitle: true, width: 84 },
+    ...{ title: "Actions", hidesTitle: true, width: 96 },
     cell: (row) => (
       <Button
         writes

@@ -1,6 +1,6 @@
 // The transactional ids that the coordinators know, and a tab that looks for hanging transactions.
 
-import type { Column, ResponseOf } from "../../kit/index.ts";
+import type { Column, ParametersOf, ResponseOf } from "../../kit/index.ts";
 import {
   Button,
   Empty,
@@ -96,7 +96,7 @@ function Known() {
   const [state, setState] = useParameter("state");
   const list = usePagedList(
     "listTransactions",
-    states.has(state) ? { state: state as "Ongoing" } : {},
+    (states.has(state) ? { state } : {}) as ParametersOf<"listTransactions">,
   );
   return (
     <>
@@ -112,13 +112,15 @@ function Known() {
         columns={columns}
         rowKey={(row) => row.transactional_id}
         actions={
-          <SelectField
-            label="State"
-            hidesLabel
-            value={state}
-            onChange={setState}
-            options={[["", "All states"], ...states]}
-          />
+          <div class="row">
+            <SelectField
+              label="State"
+              hidesLabel
+              value={state}
+              onChange={setState}
+              options={[["", "All states"], ...states]}
+            />
+          </div>
         }
         detailTitle={(id) => <Name>{id}</Name>}
         detailOfKey={(id) => <Detail id={id} />}

@@ -35,7 +35,7 @@ export class DirectorySizes {
     this.facts = new Facts({
       load: () => this.#load(),
       weightOf: ({ replicaCount }) => replicaCount,
-      restMs: 4,
+      restMs: 8,
       checkReachable: async () => {},
       base: this.#topics,
     });

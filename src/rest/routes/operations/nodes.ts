@@ -8,9 +8,11 @@ import { AclOperationTypes, ClientError } from "../../../../clients/node/src/ind
 import { loadByNode, noLoad } from "../../../reports/node-load.ts";
 import type { Caller } from "../../caller.ts";
 import { Catalog } from "../../catalog/catalog.ts";
+import type { Notice } from "../../catalog/notices.ts";
+import { Notices, noticesOf, Visibility } from "../../catalog/notices.ts";
 import { ApiError } from "../../errors.ts";
 import type { ListOptions } from "../../lists.ts";
-import { listOf, listQuery, pageOf } from "../../lists.ts";
+import { listFields, listQuery, pageOf } from "../../lists.ts";
 import { clusterRoute } from "../../route.ts";
 import { Natural, nullable, strict, TopicName } from "../../schemas.ts";
 import type { DirectorySize } from "./directory-sizes.ts";
@@ -69,6 +71,12 @@ const Node = Type.Object(
 );
 type Node = Static<typeof Node>;
 
+const hiddenDetails: Notice = {
+  about: "sizes",
+  reason: "denied",
+  message: "To see disks, the controller and the quorum, you need DESCRIBE on the cluster.",
+};
+
 const listing: ListOptions<Node> = {
   text: (row) => `${row.node_id} ${row.address ?? ""} ${row.rack ?? ""}`,
   sorts: {
@@ -112,6 +120,7 @@ async function detailsOf(caller: Caller) {
   ]);
   return {
     controller: quorum?.leaderId,
+    notices: noticesOf("sizes", sizes),
     directoriesOf: (id: number) =>
       directories
         .filter(({ nodeId }) => nodeId === id)
@@ -119,7 +128,7 @@ async function detailsOf(caller: Caller) {
   };
 }
 
-async function nodesOf(caller: Caller): Promise<Node[]> {
+async function nodesOf(caller: Caller) {
   const loads = loadByNode((await caller.state(Catalog).topics.all()).values.values());
   const [{ brokers }, details] = await Promise.all([
     caller.admin.describeBrokers(),
@@ -127,7 +136,7 @@ async function nodesOf(caller: Caller): Promise<Node[]> {
   ]);
   // Before version 4.0, Apache Kafka doesn't list fenced brokers.
   const ids = new Set([...brokers.map(({ nodeId }) => nodeId), ...loads.keys()]);
-  return [...ids].map((id) => {
+  const nodes = [...ids].map((id): Node => {
     const broker = brokers.find(({ nodeId }) => nodeId === id);
     const load = loads.get(id) ?? noLoad;
     const directories = details?.directoriesOf(id) ?? null;
@@ -146,6 +155,7 @@ async function nodesOf(caller: Caller): Promise<Node[]> {
       directories,
     };
   });
+  return { nodes, notices: details?.notices ?? [hiddenDetails] };
 }
 
 export const nodeRoutes = [
@@ -157,13 +167,17 @@ export const nodeRoutes = [
       tag,
       summary: "List nodes with their leaders, replicas and disks",
       query: listQuery(listing),
-      response: listOf("NodeSummaryList", Node),
+      response: Type.Object(
+        { ...listFields("NodeSummaryList", Node), notices: Notices },
+        { title: "NodeSummaryList" },
+      ),
     },
-    async (request) =>
-      ({
-        kind: "NodeSummaryList",
-        ...pageOf(request, await nodesOf(request.caller), listing),
-      }) as const,
+    async (request) => {
+      const { nodes, notices } = await nodesOf(request.caller);
+      const hiddenTopics = await request.caller.state(Visibility).noticesOf("topics");
+      const page = pageOf(request, nodes, listing);
+      return { kind: "NodeSummaryList", ...page, notices: [...notices, ...hiddenTopics] } as const;
+    },
   ),
 
   clusterRoute(
@@ -177,7 +191,8 @@ export const nodeRoutes = [
       response: Node,
     },
     async ({ caller, params }) => {
-      const node = (await nodesOf(caller)).find(({ node_id }) => node_id === params.node_id);
+      const { nodes } = await nodesOf(caller);
+      const node = nodes.find(({ node_id }) => node_id === params.node_id);
       if (node === undefined) throw new ApiError(404, `node ${params.node_id} doesn't exist`);
       return node;
     },

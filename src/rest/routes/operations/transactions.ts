@@ -12,7 +12,7 @@ import { ApiError } from "../../errors.ts";
 import type { ListOptions } from "../../lists.ts";
 import { listFields, listQuery, pageOf } from "../../lists.ts";
 import { clusterRoute } from "../../route.ts";
-import { Long, Name, Natural, nullable, strict, TopicName } from "../../schemas.ts";
+import { Long, Name, Natural, nullable, oneOf, strict, TopicName } from "../../schemas.ts";
 import { currentPartitions } from "./partitions.ts";
 
 const tag = "Transactions";
@@ -120,7 +120,7 @@ export const transactionRoutes = [
       summary: "List the transactional ids that you may describe",
       query: {
         ...listQuery(listing),
-        state: Type.Optional(Type.String({ enum: transactionStates })),
+        state: Type.Optional(oneOf(transactionStates)),
       },
       response: Type.Object(
         {
