@@ -51,10 +51,7 @@ export class Decoder {
     const format = this.#format;
     if (format === "hex" || format === "base64") return bufferOf(bytes).toString(format);
     const decoded = this.#registry === null ? undefined : this.decode(bytes);
-    if (typeof decoded !== "object") return utf8.decode(bytes);
-    // Without its quotes, a key whose schema is a string can be compared like any other key.
-    const { text } = decoded;
-    return text.startsWith('"') && decoded.format !== "json-schema" ? JSON.parse(text) : text;
+    return typeof decoded === "object" ? plainText(decoded) : utf8.decode(bytes);
   }
 
   /** Returns at most `lengthMax` characters. */
@@ -107,6 +104,11 @@ export function prepareRecord(
 ): Promise<unknown> | undefined {
   const [first, second] = [decoders.key.prepare(key), decoders.value.prepare(value)];
   return first === undefined ? second : first.then(() => second);
+}
+
+/** Drops the quotes of a value that is just a string, so that such a key works like any other. */
+export function plainText({ text }: Decoded): string {
+  return text.startsWith('"') ? JSON.parse(text) : text;
 }
 
 function bufferOf({ buffer, byteOffset, byteLength }: Uint8Array): Buffer {

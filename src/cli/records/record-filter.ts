@@ -1,15 +1,28 @@
-// The filters of `gofka consume`: by key, by header, or by a field of the JSON value.
+// The filters of `gofka consume`: by key, by header, by a field of the JSON value, or in the filter
+// language.
 
 import {
   isRawNumber,
   isSameNumber,
   parseExactJson,
 } from "../../../protocol/src/base/exact-json.ts";
+import { Decoder } from "../../records/decoder.ts";
+import { compileFilter } from "../../records/filter/filter.ts";
+import { FilterError } from "../../records/filter/tokens.ts";
 import { usageError } from "../frame/errors.ts";
 import type { ShownRecord } from "../../records/json-line.ts";
 import { textOf } from "../../records/json-line.ts";
 
 export type RecordFilter = (record: ShownRecord) => boolean;
+
+export async function languageFilter(source: string): Promise<RecordFilter> {
+  try {
+    const matches = await compileFilter(source, { key: new Decoder(), value: new Decoder() });
+    return (record) => matches({ ...record, timestamp: record.timestampMs }, record.partition)!;
+  } catch (error) {
+    throw error instanceof FilterError ? usageError(error.message) : error;
+  }
+}
 
 export function keyFilter(wanted: string): RecordFilter {
   return ({ key }) => key !== null && textOf(key) === wanted;

@@ -11,13 +11,15 @@ import { realClock } from "../../../protocol/src/adapters/clock.ts";
 import type { Args } from "../frame/given.ts";
 import { ExitCode, usageError } from "../frame/errors.ts";
 import { chooseNames, isPattern } from "./choose.ts";
+import type { Terminal } from "../frame/terminal.ts";
+import { visible } from "../frame/text.ts";
 import { verb } from "../frame/verb.ts";
 import { Interruption } from "../signals.ts";
 import type { ShownRecord } from "../../records/json-line.ts";
 import type { Reading } from "../records/read-range.ts";
 import { assignmentsFor, POSITION, positionOf } from "../records/read-range.ts";
 import type { RecordFilter } from "../records/record-filter.ts";
-import { headerFilter, keyFilter, valueFilter } from "../records/record-filter.ts";
+import { headerFilter, keyFilter, languageFilter, valueFilter } from "../records/record-filter.ts";
 import { formatLetters, writerOf } from "../records/record-output.ts";
 
 const letters = Object.entries(formatLetters).map(([letter, what]) => `${letter} ${what}`);
@@ -51,6 +53,14 @@ export const command = verb({
       value: "PATH[=VALUE]",
       isMany: true,
     },
+    "--filter": {
+      description: "only records that match, such as 'value.total > 100' (see FILTERS.md)",
+      value: "FILTER",
+    },
+    "--schema-registry": {
+      description: "decode Avro, Protobuf and JSON Schema records to JSON with this registry",
+      value: "URL",
+    },
     "--format": {
       description: "text (values only), json (one record per line), or a format string",
       value: "FORMAT",
@@ -69,10 +79,12 @@ Format strings are the same as kcat's: ${letters.join(", ")}.`,
   examples: [
     "consume orders",
     "consume orders --last 10 --until end --format json",
+    `consume orders --filter 'value.total > 100 and key startsWith "de-"'`,
     String.raw`consume orders --from 15m --format '%p:%o %k=%s\n'`,
   ],
   async run({ args, terminal, requests }) {
-    const isWanted = filterOf(args);
+    const isWanted = await filterOf(args);
+    const decode = await decodingOf(args, terminal);
     const count = args.number("--count", { min: 1 }) ?? Infinity;
     const write = writerOf(args.text("--format"), args.text("--encoding"), terminal);
     const admin = await requests();
@@ -88,7 +100,7 @@ Format strings are the same as kcat's: ${letters.join(", ")}.`,
       for await (const { records, taken } of reading) {
         const wanted: ShownRecord[] = [];
         for (const record of records) {
-          const shown = shownRecord(record);
+          const shown = decode === undefined ? shownRecord(record) : await decode(shownRecord(record));
           if (isWanted(shown)) wanted.push(shown);
           taken?.(record);
           if (wanted.length === left) break;
@@ -114,14 +126,22 @@ function shownRecord({ timestamp, ...record }: ConsumedRecord): ShownRecord {
   return { ...record, timestampMs: timestamp };
 }
 
-function filterOf(args: Args): RecordFilter {
-  const key = args.text("--key");
+async function filterOf(args: Args): Promise<RecordFilter> {
+  const [key, filter] = [args.text("--key"), args.text("--filter")];
   const filters = [
     ...(key === undefined ? [] : [keyFilter(key)]),
     ...args.all("--header").map(headerFilter),
     ...args.all("--where").map(valueFilter),
+    ...(filter === undefined ? [] : [await languageFilter(filter)]),
   ];
   return (record) => filters.every((filter) => filter(record));
+}
+
+async function decodingOf(args: Args, terminal: Terminal) {
+  const url = args.text("--schema-registry");
+  if (url === undefined) return undefined;
+  const { schemaDecoding } = await import("../records/schema-decoding.ts");
+  return schemaDecoding(url, (sentence) => terminal.writeError(`${visible(sentence)}\n`));
 }
 
 /** Expands patterns. Internal topics are included only when named exactly. */

@@ -52,10 +52,11 @@ describe("docs/CLIENT.md", () => {
       assert.equal(await ended, 0, `${program}\n${ran.output}`);
       outputs.push(ran.output);
     }
-    const [sent, read, looped] = outputs;
+    const [sent, read, looped, ranged] = outputs;
     assert.equal(sent, "");
     assert.equal(read, 'orders 0 0 {"apples":3}\norders 0 1 a text\n');
     assert.equal(looped, "ann\nbob\n");
+    assert.equal(ranged, "0 12\n1 6\n");
     await using consumer = new Kafka({ brokers: node.bootstrapServers }).consumer({
       groupId: "all",
     });
