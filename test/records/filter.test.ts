@@ -37,7 +37,8 @@ describe("a filter", () => {
   });
 
   it("compares numbers exactly and keeps their text", async () => {
-    const value = '{"id":9007199254740993,"neg":-9007199254740993,"price":12.50,"s":"150","e":1e400}';
+    const value =
+      '{"id":9007199254740993,"neg":-9007199254740993,"price":12.50,"s":"150","e":1e400}';
     await check(recordWith(value), {
       "value.id == 9007199254740993": true,
       "value.id > 9007199254740992": true,

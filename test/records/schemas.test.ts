@@ -13,7 +13,10 @@ after(() => mock.close());
 const registry = new SchemaRegistry(mock.url);
 
 async function decoded(id: number, payload: Uint8Array | string, from = registry) {
-  const bytes = withSchemaId(id, typeof payload === "string" ? Buffer.from(payload, "hex") : payload);
+  const bytes = withSchemaId(
+    id,
+    typeof payload === "string" ? Buffer.from(payload, "hex") : payload,
+  );
   const decoder = new Decoder("auto", from);
   await decoder.prepare(bytes);
   return decoder.contentOf(bytes, Infinity);
@@ -41,7 +44,13 @@ describe("Avro", () => {
     });
     const id = mock.add("orders-value", schema);
     const inner = { n: null, b: true, i: -7, l: 2 ** 51, f: 0.1, d: 1e-9, s: "ü", raw: "\xff\0" };
-    const last = { ...inner, hash: "ab", state: "PAID", counts: { a: [1, -2], b: [] }, next: "NEW" };
+    const last = {
+      ...inner,
+      hash: "ab",
+      state: "PAID",
+      counts: { a: [1, -2], b: [] },
+      next: "NEW",
+    };
     const value = { ...last, next: last };
     const binary = { raw: Buffer.from([255, 0]), hash: Buffer.from("ab") };
     const type = avsc.Type.forSchema(schema as avsc.Schema);
@@ -56,7 +65,10 @@ describe("Avro", () => {
   });
 
   it("keeps longs and decimals exact, and follows references", async () => {
-    mock.add("money", recordOf("Money", { sum: { type: "bytes", logicalType: "decimal", scale: 2 } }));
+    mock.add(
+      "money",
+      recordOf("Money", { sum: { type: "bytes", logicalType: "decimal", scale: 2 } }),
+    );
     const references = [{ name: "Money", subject: "money", version: 1 }];
     const id = mock.add("bill", recordOf("Bill", { id: "long", due: "Money" }), "AVRO", references);
     const json = '{"id":-9223372036854775808,"due":{"sum":-12.50}}';
@@ -86,7 +98,11 @@ describe("Avro", () => {
 });
 
 describe("Protobuf", () => {
-  mock.add("user", 'syntax = "proto3"; package shop; message User { string name = 1; }', "PROTOBUF");
+  mock.add(
+    "user",
+    'syntax = "proto3"; package shop; message User { string name = 1; }',
+    "PROTOBUF",
+  );
   const id = mock.add(
     "events",
     `syntax = "proto3"; package shop;
@@ -122,7 +138,11 @@ describe("Protobuf", () => {
 
   it("gives up on too many messages, and rejects names that aren't identifiers", async () => {
     const fields = Array.from({ length: 500 }, (_, at) => `repeated Wide f${at} = ${at + 1};`);
-    const wide = mock.add("wide", `syntax = "proto3"; message Wide {${fields.join("")}}`, "PROTOBUF");
+    const wide = mock.add(
+      "wide",
+      `syntax = "proto3"; message Wide {${fields.join("")}}`,
+      "PROTOBUF",
+    );
     assert.match((await decoded(wide, `00${"0a00".repeat(5_000)}`)).problem!, /too many values/);
     assert.equal((await decoded(wide, "000a00")).problem, null);
     const bad = mock.add("bad", 'message A { optional int32 a"+b = 1; }', "PROTOBUF");

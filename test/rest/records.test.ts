@@ -51,7 +51,7 @@ async function* events(...path: Parameters<typeof pathOf>) {
 
 async function allPages(topic: string, query: Query): Promise<ShownRecord[]> {
   const data: ShownRecord[] = [];
-  for (let more = {}; ; ) {
+  for (let more = {}; ;) {
     const { body } = await get(topic, "records", { ...query, ...more });
     data.push(...body.data);
     if (body.progress.cursor === null) return data;
@@ -76,7 +76,10 @@ describe("a page of records", () => {
     assert.deepEqual(numbers(newest), upTo(3_000).reverse());
     const filter = 'key startsWith "de-" and key endsWith "50"';
     const expected = upTo(30).map((n) => 2_950 - n * 100);
-    assert.deepEqual(numbers(await allPages("orders", { limit: 7, order: "newest", filter })), expected);
+    assert.deepEqual(
+      numbers(await allPages("orders", { limit: 7, order: "newest", filter })),
+      expected,
+    );
   });
 
   it("starts and ends at a time or an offset, in chosen partitions", async () => {
@@ -93,7 +96,10 @@ describe("a page of records", () => {
     await using writer = api.kafka.producer({ transactionalId: "paid", linger: 0 });
     for (const [at, count] of [1, 1, 1, 300, 1].entries()) {
       const transaction = await writer.transaction();
-      await transaction.send({ topic: "paid", messages: upTo(count).map(() => ({ value: `${at}` })) });
+      await transaction.send({
+        topic: "paid",
+        messages: upTo(count).map(() => ({ value: `${at}` })),
+      });
       await (at < 3 ? transaction.commit() : transaction.abort());
     }
     const last = async (isolation: string) =>
@@ -104,7 +110,11 @@ describe("a page of records", () => {
   });
 
   it("says when retention has deleted offsets", async () => {
-    await create("aged", 1, upTo(5).map((n) => ({ value: `${n}` })));
+    await create(
+      "aged",
+      1,
+      upTo(5).map((n) => ({ value: `${n}` })),
+    );
     const { cursor } = (await get("aged", "records", { limit: 1 })).body.progress;
     await admin.deleteTopicRecords({ topic: "aged", partitions: [{ partition: 0, offset: 3 }] });
     const { data, progress } = (await get("aged", "records", { cursor })).body;
@@ -152,7 +162,10 @@ describe("unusual records", () => {
     assert.deepEqual(headers, ["a=1", "a=2", "b=undefined", "c=fffe61"]);
     assert.equal((await get("odd", "partitions/0/records/3")).body.value.text, deep);
     const forced = await allPages("odd", { key_format: "base64", value_format: "json" });
-    assert.deepEqual([forced[1]!.key!.text, forced[2]!.value!.problem], ["//5h", "isn't valid JSON"]);
+    assert.deepEqual(
+      [forced[1]!.key!.text, forced[2]!.value!.problem],
+      ["//5h", "isn't valid JSON"],
+    );
     assert.equal((await get("odd", "partitions/0/records/0/value")).status, 404);
   });
 
@@ -169,7 +182,11 @@ describe("unusual records", () => {
     const response = await download("odd", "records:export", { format: "csv", from_offset: 2 });
     assert.equal(response.headers.get("content-disposition"), 'attachment; filename="odd.csv"');
     const rows = (await response.text()).split("\r\n").map((row) => row.replace(/,[^,]+Z/, ""));
-    assert.deepEqual(rows.slice(1), [`0,2,"'=1+1","'@say ""hi"",\n<b>",`, `0,3,"-5","${deep}",`, ""]);
+    assert.deepEqual(rows.slice(1), [
+      `0,2,"'=1+1","'@say ""hi"",\n<b>",`,
+      `0,3,"-5","${deep}",`,
+      "",
+    ]);
   });
 
   it("of 20 MiB are previewed with their true size, and downloaded whole", async () => {
@@ -183,6 +200,11 @@ describe("unusual records", () => {
     const { progress } = (await get("big", "records", { filter: 'value matches "^l.st"' })).body;
     assert.equal(progress.matched, 1);
     assert.match(progress.notices[0], /offset 1 of partition 0 is too large/);
+    assert.equal(
+      (await get("big", "records:export", { filter: 'value matches "x+y"', from_offset: 1 }))
+        .status,
+      503,
+    );
   });
 });
 
@@ -214,10 +236,17 @@ describe("a search", () => {
 });
 
 describe("records with a schema", () => {
-  const id = registry.add("n", { type: "record", name: "N", fields: [{ name: "n", type: "long" }] });
+  const id = registry.add("n", {
+    type: "record",
+    name: "N",
+    fields: [{ name: "n", type: "long" }],
+  });
   const keyId = registry.add("key", '"string"');
   const key = withSchemaId(keyId, Buffer.from("\x02k"));
-  const messages = [[2], [4], [0x80]].map((n) => ({ key, value: withSchemaId(id, Buffer.from(n)) }));
+  const messages = [[2], [4], [0x80]].map((n) => ({
+    key,
+    value: withSchemaId(id, Buffer.from(n)),
+  }));
 
   it("are decoded for display and for filters", async () => {
     await create("avro", 1, messages);
@@ -236,7 +265,9 @@ describe("records with a schema", () => {
     const { out, err } = await gofka(`${consume} --filter 'value.n > 1' --format '%k %s'`);
     assert.equal(out, 'k {"n":2}');
     assert.match(err, /^can't decode the value of avro-0 at offset 2: doesn't fit schema 1/);
-    const plain = await gofka(`consume orders --until end --filter 'value.n < 3' --where n=2 --format %k`);
+    const plain = await gofka(
+      `consume orders --until end --filter 'value.n < 3' --where n=2 --format %k`,
+    );
     assert.equal(plain.out, "de-2");
     const wrong = await gofka("consume orders --filter 'n > 1'");
     assert.deepEqual([wrong.code, /character 1: unknown field/.test(wrong.err)], [2, true]);
@@ -252,7 +283,10 @@ describe("a live tail", { concurrency: true }, () => {
     const { data, skipped, cursor } = (await tail.next()).value;
     assert.deepEqual([texts(data), skipped], [["c"], 0]);
     await tail.return();
-    await send("live", upTo(50).map((n) => ({ value: `${n}` })));
+    await send(
+      "live",
+      upTo(50).map((n) => ({ value: `${n}` })),
+    );
     const resumed = events("live", "records:tail", { cursor, limit: 2 });
     const burst = (await resumed.next()).value;
     assert.deepEqual([texts(burst.data), burst.skipped], [["48", "49"], 48]);
@@ -266,7 +300,10 @@ describe("a live tail", { concurrency: true }, () => {
     const tail = events("growing", "records:tail", { filter: "wanted" });
     assert.deepEqual((await tail.next()).value.data, []);
     await admin.createPartitions({ topicPartitions: [{ topic: "growing", count: 2 }] });
-    await send("growing", ["other", "wanted"].map((value) => ({ partition: 1, value })));
+    await send(
+      "growing",
+      ["other", "wanted"].map((value) => ({ partition: 1, value })),
+    );
     for await (const { data } of tail) {
       if (data.length === 0) continue;
       assert.deepEqual(texts(data), ["wanted"]);

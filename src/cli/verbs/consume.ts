@@ -100,7 +100,8 @@ Format strings are the same as kcat's: ${letters.join(", ")}.`,
       for await (const { records, taken } of reading) {
         const wanted: ShownRecord[] = [];
         for (const record of records) {
-          const shown = decode === undefined ? shownRecord(record) : await decode(shownRecord(record));
+          const shown =
+            decode === undefined ? shownRecord(record) : await decode(shownRecord(record));
           if (isWanted(shown)) wanted.push(shown);
           taken?.(record);
           if (wanted.length === left) break;

@@ -18,7 +18,7 @@ export async function spansOf(log: TopicLog, bounds: Bounds, resumed: Positions)
   const atTime = async (timeMs?: number) => (timeMs === undefined ? null : log.offsets(timeMs));
   const [starts, ends, since, before] = await Promise.all([
     log.offsets("earliest"),
-    log.offsets("latest"),
+    log.ends(),
     atTime(fromMs),
     atTime(untilMs),
   ]);

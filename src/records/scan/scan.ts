@@ -136,7 +136,9 @@ export class Scan<Item> {
       const isMatch = filter(record, partition);
       if (isMatch === undefined) {
         const place = `offset ${offset} of partition ${partition}`;
-        this.#log.notice(`The record at ${place} is too large for this filter, so it's left out.`);
+        this.#log.noticeGap(
+          `The record at ${place} is too large for this filter, so it's left out.`,
+        );
       }
       const match = isMatch ? { offset, timestamp, item: itemOf(record, partition) } : undefined;
       const isLate = waiting !== undefined && monotonicMs() > untilMs;

@@ -51,7 +51,7 @@ export class Tail<Item> {
   async poll(): Promise<Polled<Item>> {
     const log = this.#log;
     const before = this.#positions;
-    const ends = await log.offsets("latest");
+    const ends = await log.ends();
     const lacksPosition = [...ends.keys()].some((partition) => before?.has(partition) !== true);
     const starts = lacksPosition ? await log.offsets("earliest") : undefined;
     const spans = [...ends].map(([partition, high]) => {

@@ -32,6 +32,8 @@ export class TopicLog {
   readonly signal: AbortSignal;
   /** Undefined until `describe` returns. Null if the cluster has no topic ids. */
   #topicId: string | null | undefined;
+  #gap: string | undefined;
+  #mayRead = false;
   #available: readonly number[] = [];
   readonly #options: LogOptions;
   readonly #notices = new Set<string>();
@@ -56,7 +58,21 @@ export class TopicLog {
     return [...this.#notices];
   }
 
-  notice(sentence: string): void {
+  /** The first notice about records that exist but were left out. */
+  get gap(): string | undefined {
+    return this.#gap;
+  }
+
+  noticeGap(sentence: string): void {
+    this.#gap ??= sentence;
+    this.#notice(sentence);
+  }
+
+  noticeDeleted(partition: number, start: number): void {
+    this.#notice(`Partition ${partition} starts at offset ${start}; earlier records were deleted.`);
+  }
+
+  #notice(sentence: string): void {
     if (this.#notices.size < NOTICES_MAX) this.#notices.add(sentence);
   }
 
@@ -81,7 +97,7 @@ export class TopicLog {
     }
     this.#notices.clear();
     for (const { partition, leader } of wanted) {
-      if (leader < 0) this.notice(`Partition ${partition} has no leader, so it's left out.`);
+      if (leader < 0) this.noticeGap(`Partition ${partition} has no leader, so it's left out.`);
     }
   }
 
@@ -93,19 +109,26 @@ export class TopicLog {
     const found = await admin.listOffsets(wanted, { readCommitted });
     for (const { partition, offset, error } of found) {
       if (error === null) offsets.set(partition, offset < 0 ? Infinity : offset);
-      else this.notice(`Partition ${partition} is left out (${error.code}).`);
+      else this.noticeGap(`Partition ${partition} is left out (${error.code}).`);
     }
     const error = found[0]?.error;
     if (offsets.size === 0 && error) throw error;
     return offsets;
   }
 
+  /** Returns the end offsets. Rejects without the permission to read, even if there's no record. */
+  async ends(): Promise<Positions> {
+    const ends = await this.offsets("latest");
+    if (this.#mayRead) return ends;
+    const [partition, offset] = ends.entries().next().value!;
+    const error = (await this.read([{ partition, offset }], 1))[0]?.error;
+    if (error?.code === "TOPIC_AUTHORIZATION_FAILED") throw error;
+    this.#mayRead = true;
+    return ends;
+  }
+
   async read(ranges: readonly ReadRange[], maxBytes: number): Promise<readonly ReadBatch[]> {
     const { reader, topic, readCommitted, signal } = this.#options;
     return await reader.read({ topic, ranges, readCommitted, maxBytes, signal });
-  }
-
-  noticeDeleted(partition: number, start: number): void {
-    this.notice(`Partition ${partition} starts at offset ${start}; earlier records were deleted.`);
   }
 }

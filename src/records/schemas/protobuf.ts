@@ -12,6 +12,8 @@ import type { Codec, SchemaSource } from "./wire-format.ts";
 
 /** An empty message takes two bytes, but decoding it allocates all of its fields. */
 const FIELDS_MAX = 1_000_000;
+/** Generating the code for a wider message would block the thread. */
+const MESSAGE_FIELDS_MAX = 2_000;
 const BYTES_MAX = 32 * 1024 * 1024;
 
 /** Types that registries provide without a reference, and that protobufjs doesn't include. */
@@ -42,6 +44,9 @@ export function protobufCodec(sources: readonly SchemaSource[]): Codec {
   const { root, topLevel } = parseAll(sources);
   let fieldsLeft = 0;
   for (const type of typesBelow(root)) {
+    if (type.fieldsArray.length > MESSAGE_FIELDS_MAX) {
+      throw new Error(`${type.name} has more than ${MESSAGE_FIELDS_MAX} fields`);
+    }
     countDecoding(type, () => {
       fieldsLeft -= type.fieldsArray.length + 1;
       if (fieldsLeft < 0) throw new Error("it has too many values to decode");
@@ -109,18 +114,16 @@ function nestedTypes({ nestedArray }: Type): readonly Type[] {
 
 /** Calls `count` whenever a message of this type is decoded, including nested ones. */
 function countDecoding(type: Type, count: () => void): void {
-  let decode: Type["decode"] | undefined;
-  const counted = (...args: Parameters<Type["decode"]>) => {
-    count();
-    if (decode === undefined) type.setup();
-    return decode!.apply(type, args);
+  const setup = type.setup.bind(type);
+  // `setup` generates the decoder on first use.
+  type.setup = () => {
+    const generated = setup().decode.bind(type);
+    type.decode = (...args) => {
+      count();
+      return generated(...args);
+    };
+    return type;
   };
-  // `setup` generates the real decoder on first use, and assigns it to this property.
-  Object.defineProperty(type, "decode", {
-    get: () => counted,
-    set: (generated: Type["decode"]) => (decode = generated),
-    configurable: true,
-  });
 }
 
 /** A count of zero stands for the first message. */

@@ -4,13 +4,10 @@ import { RecordsError } from "../../../records/records-error.ts";
 import { ApiError, apiErrorOf } from "../../errors.ts";
 
 const statuses = { invalid: 400, missing: 404, replaced: 409, unavailable: 503 } as const;
-/** nginx's status for a client that has disconnected. No client ever sees it. */
-const CLIENT_CLOSED = 499;
 
 /** Throws `error` again if it's a bug in the server. */
 export function failureOf(error: unknown): ApiError {
   if (error instanceof RecordsError) return new ApiError(statuses[error.kind], error.message);
-  if ((error as Error).name === "AbortError") return new ApiError(CLIENT_CLOSED, "disconnected");
   const known = apiErrorOf(error);
   if (known === undefined) throw error;
   return known;

@@ -15,7 +15,7 @@ import type { SelectionQuery } from "./schemas.ts";
 export type TopicRequest<Query> = ClusterRequest<{ readonly topic_name: string }, Query>;
 
 /** Requests that may run at once on one cluster. One caller gets at most half. */
-const runningMax = { reads: 32, tails: 200 } as const;
+const runningMax = { reads: 32, tails: 64 } as const;
 type Kind = keyof typeof runningMax;
 
 /** Keeps one record from holding the thread for much more than half a second. */
@@ -76,6 +76,5 @@ export function attachment(name: string, type: string): Record<string, string> {
   return {
     "content-type": type,
     "content-disposition": `attachment; filename="${name.replaceAll(/[^\w.-]/g, "_")}"`,
-    "x-content-type-options": "nosniff",
   };
 }

@@ -11,6 +11,7 @@ import { toJsonLine } from "../../../records/json-line.ts";
 import { spansOf } from "../../../records/scan/bounds.ts";
 import { cursorOf, positionsIn } from "../../../records/scan/cursor.ts";
 import { Scan } from "../../../records/scan/scan.ts";
+import type { TopicLog } from "../../../records/scan/topic-log.ts";
 import { ApiError } from "../../errors.ts";
 import { listFields } from "../../lists.ts";
 import { clusterRoute, eventStream, StreamedResponse } from "../../route.ts";
@@ -33,9 +34,14 @@ const LIMIT = 100;
 /** A page ends after this time, with a cursor. */
 const PAGE_MS = 5_000;
 const EVENT_EVERY_MS = 200;
+const CHUNK_LENGTH = 256 * 1024;
 
 type ItemOf<Item> = (record: ReadRecord, partition: number, decoders: Decoders) => Item;
-type Scanning<Item> = { readonly scan: Scan<Item>; progress(): Static<typeof ScanProgress> };
+type Scanning<Item> = {
+  readonly log: TopicLog;
+  readonly scan: Scan<Item>;
+  readonly progress: () => Static<typeof ScanProgress>;
+};
 
 const preview: ItemOf<ShownRecord> = (...record) => shownRecord(...record, PREVIEW);
 
@@ -62,7 +68,7 @@ async function startScan<Item>(
     const cursor = remaining === 0 ? null : cursorOf(scope, new Map([...resumed, ...positions]));
     return { scanned: total - remaining, total, matched, cursor, notices: [...log.notices] };
   };
-  return { scan, progress };
+  return { log, scan, progress };
 }
 
 /** Scans until the time is up. Appends to `data`, which keeps its records if a step fails. */
@@ -70,6 +76,20 @@ async function collect<Item>(scan: Scan<Item>, data: Item[], durationMs: number)
   const untilMs = monotonicMs() + durationMs;
   while (!scan.isDone && monotonicMs() < untilMs) data.push(...(await scan.step()));
 }
+
+const readPage = reporting(async (request: TopicRequest<ScanQuery & { limit?: number }>) => {
+  const { scan, ...scanning } = await startScan(request, request.query.limit ?? LIMIT, preview);
+  const data: ShownRecord[] = [];
+  // A page that passes no offset would make its client ask for the same page forever.
+  do await collect(scan, data, PAGE_MS);
+  while (!scan.isDone && scan.remaining === scan.total);
+  const progress = scanning.progress();
+  const url = new URL(request.baseUrl + request.raw.url!);
+  const self = url.href;
+  if (progress.cursor !== null) url.searchParams.set("cursor", progress.cursor);
+  const metadata = { self, next: progress.cursor === null ? null : url.href };
+  return { kind: "KafkaRecordList" as const, metadata, data, progress };
+});
 
 async function* searchEvents({
   scan,
@@ -87,11 +107,22 @@ async function* searchEvents({
   }
 }
 
-/** A file can't carry a notice, so a failure cuts the connection and the download fails visibly. */
-async function* exportChunks(scan: Scan<string>, heading: string): AsyncGenerator<string> {
+/** A file can't carry a notice, so an export fails visibly instead of leaving records out. */
+async function* exportChunks({ log, scan }: Scanning<string>, heading: string) {
   const step = reporting(() => scan.step());
-  yield heading;
-  while (!scan.isDone) yield (await step()).join("");
+  let chunk = heading;
+  do {
+    const lines = scan.isDone ? [] : await step();
+    if (log.gap !== undefined) throw new ApiError(503, `the export is incomplete. ${log.gap}`);
+    for (const line of lines) {
+      chunk += line;
+      if (chunk.length < CHUNK_LENGTH) continue;
+      yield chunk;
+      chunk = "";
+    }
+    yield chunk;
+    chunk = "";
+  } while (!scan.isDone);
 }
 
 const contract = { method: "GET", tag: "Records", params: topicParams } as const;
@@ -108,22 +139,8 @@ const listRecords = clusterRoute(
       { title: "KafkaRecordList" },
     ),
   },
-  async (request) => await pageOf(request),
+  async (request) => await readPage(request),
 );
-
-const pageOf = reporting(async (request: TopicRequest<ScanQuery & { limit?: number }>) => {
-  const { scan, ...scanning } = await startScan(request, request.query.limit ?? LIMIT, preview);
-  const data: ShownRecord[] = [];
-  // A page that passes no offset would make its client ask for the same page forever.
-  do await collect(scan, data, PAGE_MS);
-  while (!scan.isDone && scan.remaining === scan.total);
-  const progress = scanning.progress();
-  const url = new URL(request.baseUrl + request.raw.url!);
-  const self = url.href;
-  if (progress.cursor !== null) url.searchParams.set("cursor", progress.cursor);
-  const metadata = { self, next: progress.cursor === null ? null : url.href };
-  return { kind: "KafkaRecordList" as const, metadata, data, progress };
-});
 
 const searchRecords = clusterRoute(
   {
@@ -162,11 +179,9 @@ const exportRecords = clusterRoute(
     const jsonLine: ItemOf<string> = (record, partition) =>
       `${toJsonLine({ ...record, topic, partition, timestampMs: record.timestamp })}\n`;
     const [lineOf, heading] = format === "csv" ? [toCsvLine, CSV_HEADING] : [jsonLine, ""];
-    const { scan, progress } = await reporting(startScan)(request, limit, lineOf);
-    const gap = progress().notices.find((notice) => notice.includes("left out"));
-    if (gap !== undefined) throw new ApiError(503, `${gap} Export the other partitions, or wait.`);
+    const scanning = await reporting(startScan)(request, limit, lineOf);
     const headers = attachment(`${topic}.${format}`, `${exportTypes[format]}; charset=utf-8`);
-    return new StreamedResponse(headers, exportChunks(scan, heading));
+    return new StreamedResponse(headers, exportChunks(scanning, heading));
   },
 );
 
