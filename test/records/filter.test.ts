@@ -64,6 +64,35 @@ describe("a filter", () => {
     });
   });
 
+  it("gives the same result whether or not it can skip parsing", async () => {
+    const values = ['"a"', '"7"', '""', "7", "7.0", "-7e0", "9007199254740993", "true", "null"];
+    const shapes = [
+      '{"a":#}',
+      '{ "a" :\n# }',
+      '{"b":"a","a":#}',
+      '{"b":{"a":7},"a":[#]}',
+      '{"a":7,"a":#}',
+    ];
+    const tests = ["exists", "== 7", "> 9007199254740992", "< 0", '== "7.0"', "== true", "== null"];
+    tests.push(
+      '>= "a"',
+      'contains "a"',
+      "contains 7",
+      'in ["a", 7]',
+      'endsWith "3"',
+      'matches "^$"',
+    );
+    const texts = shapes.flatMap((shape) => values.map((value) => shape.replace("#", value)));
+    for (const source of tests.flatMap((test) => [`value.a ${test}`, `value.a[0] ${test}`])) {
+      const filter = await compileFilter(source, decoders);
+      for (const text of texts) {
+        // A backslash forces a parse.
+        const parsed = filter(recordWith(text.replace("{", '{"\\n":0,')), 0);
+        assert.equal(filter(recordWith(text), 0), parsed, `${source} on ${text}`);
+      }
+    }
+  });
+
   it("sees only a value's own fields", async () => {
     await check(recordWith('{"list":[1],"text":"a","own":{"__proto__":7}}'), {
       "value.constructor exists": false,

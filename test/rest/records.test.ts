@@ -49,6 +49,12 @@ async function* events(...path: Parameters<typeof pathOf>) {
   }
 }
 
+async function restOf<Event>(stream: AsyncIterable<Event>): Promise<Event[]> {
+  const all: Event[] = [];
+  for await (const event of stream) all.push(event);
+  return all;
+}
+
 async function allPages(topic: string, query: Query): Promise<ShownRecord[]> {
   const data: ShownRecord[] = [];
   for (let more = {}; ;) {
@@ -211,11 +217,11 @@ describe("unusual records", () => {
 describe("a search", () => {
   it("reports progress, and continues from its cursor", async () => {
     const query = { filter: "value.n in [5, 2500, 2999]", limit: 2 };
-    const first = await Array.fromAsync(events("orders", "records:search", query));
+    const first = await restOf(events("orders", "records:search", query));
     assert.deepEqual([first[0].progress.scanned, first[0].progress.total], [0, 3_000]);
     assert.deepEqual(numbers(first.flatMap(({ data }) => data)), [5, 2_500]);
     const { cursor, scanned } = first.at(-1).progress;
-    const rest = await Array.fromAsync(events("orders", "records:search", { ...query, cursor }));
+    const rest = await restOf(events("orders", "records:search", { ...query, cursor }));
     assert.deepEqual(numbers(rest.flatMap(({ data }) => data)), [2_999]);
     const { progress, is_last } = rest.at(-1);
     assert.deepEqual([scanned + progress.scanned, progress.cursor, is_last], [3_000, null, true]);
@@ -291,7 +297,7 @@ describe("a live tail", { concurrency: true }, () => {
     const burst = (await resumed.next()).value;
     assert.deepEqual([texts(burst.data), burst.skipped], [["48", "49"], 48]);
     await admin.deleteTopics({ topics: ["live"] });
-    const [last, ...more] = await Array.fromAsync(resumed);
+    const [last, ...more] = await restOf(resumed);
     assert.deepEqual([last.error.error_code, more], [40403, []]);
   });
 

@@ -33,6 +33,7 @@ export type Pattern = { test(text: string): boolean; programSize(): number };
 
 const Cost = { NUMBER: 0, KEY: 1, TEXT: 2, JSON: 3 } as const;
 const STEPS_PER_VALUE = 4;
+const arrayIndex = /^-?\d+$/;
 export const jsonNumber = /^-?(?:0|[1-9]\d*)(?:\.\d+)?(?:[eE][+-]?\d{1,15})?$/;
 
 // ------------------------------------------------------------ conditions
@@ -66,7 +67,7 @@ export function exists(field: Field): Condition {
 
 /** Holds if at least one of the field's values fits. */
 export function some({ name, steps }: Field, test: Test): Condition {
-  const { fits, needles } = test;
+  const { fits } = test;
   if (name === "partition") return { cost: Cost.NUMBER, holds: (it) => fits(it.partition, it) };
   if (name === "offset" || name === "timestamp") {
     return { cost: Cost.NUMBER, holds: (it) => fits(it.record[name], it) };
@@ -75,12 +76,10 @@ export function some({ name, steps }: Field, test: Test): Condition {
   if (steps.length === 0) {
     return { cost: name === "key" ? Cost.KEY : Cost.TEXT, holds: (it) => fits(it.text(name), it) };
   }
+  const mayFit = prefilter(steps.at(-1)!, test);
   const holds = (subject: Subject): boolean => {
     const text = subject.text(name);
-    if (text === null) return false;
-    // In JSON without a backslash, every string, number and boolean appears verbatim.
-    const isRuledOut = needles?.every((needle) => !includes(text, needle, subject)) === true;
-    if (isRuledOut && !text.includes("\\")) return false;
+    if (text === null || (!mayFit(text, subject) && !text.includes("\\"))) return false;
     return fitsBelow(subject.json(name), 0, subject);
   };
   const fitsBelow = (value: unknown, depth: number, subject: Subject): boolean => {
@@ -98,8 +97,37 @@ export function some({ name, steps }: Field, test: Test): Condition {
   return { cost: Cost.JSON, holds };
 }
 
+/** The text after a field's name: a string, a number, or neither. */
+const fieldValue = /\s*:\s*(?:"([^"]*)"|(-?\d[\d.eE+-]*)|)/y;
+
+/**
+ * Rules out most records without parsing them. In JSON without a backslash, every name and value
+ * appears verbatim, so a value that fits must follow some occurrence of the path's last name. Other
+ * occurrences can only cause a needless parse.
+ */
+function prefilter(last: Step, { fits, needles }: Test): (json: string, it: Subject) => boolean {
+  if (last === ANY || arrayIndex.test(last)) {
+    return (json, it) => needles?.some((needle) => includes(json, needle, it)) ?? true;
+  }
+  const label = `"${last}"`;
+  return (json, subject) => {
+    // The second pass must see exact numbers.
+    if (subject.needsDigits) return true;
+    subject.spend(json.length / CHARACTERS_PER_STEP);
+    for (let at = json.indexOf(label); at >= 0; at = json.indexOf(label, at + 1)) {
+      subject.spend(STEPS_PER_VALUE);
+      fieldValue.lastIndex = at + label.length;
+      const found = fieldValue.exec(json);
+      if (found === null) continue;
+      const value = found[2] === undefined ? found[1] : Number(found[2]);
+      if (value === undefined || fits(value, subject)) return true;
+    }
+    return false;
+  };
+}
+
 function childOf(parent: object, name: string): unknown {
-  if (Array.isArray(parent)) return /^-?\d+$/.test(name) ? parent.at(Number(name)) : undefined;
+  if (Array.isArray(parent)) return arrayIndex.test(name) ? parent.at(Number(name)) : undefined;
   return Object.hasOwn(parent, name) ? (parent as Record<string, unknown>)[name] : undefined;
 }
 

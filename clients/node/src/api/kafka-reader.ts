@@ -195,7 +195,9 @@ function batchOf(options: ReadOptions, range: ReadRange, reply: Reply | ClientEr
   const nothing = { partition, records: [], nextOffset: offset, endOffset: -1 };
   if (reply instanceof ClientError) return { ...nothing, error: reply };
   if (reply.errorCode !== ErrorCode.NONE) return { ...nothing, error: errorIn(reply, about) };
-  const bytes = withoutOldFormats(reply.records ?? new Uint8Array(0));
+  const { buffer, byteOffset, length } = withoutOldFormats(reply.records ?? new Uint8Array(0));
+  // Each record has several views, which are much faster to create from a plain array than a Buffer.
+  const bytes = new Uint8Array(buffer, byteOffset, length);
   const { nextOffset, damaged } = checkFetched(bytes, offset);
   const corrupt = (): ClientError => errorOf(ErrorCode.CORRUPT_MESSAGE, about);
   // The intact batches before a corrupt one are returned first.
