@@ -62,7 +62,7 @@ describe("messages in the console", needsChromium, () => {
   });
   after(async () => {
     await producer.disconnect();
-    await browser.close().finally(() => api.close());
+    await Promise.all([browser.close(), api.close()]);
   });
 
   test("lists the newest, loads more, and opens one by keyboard", async () => {

@@ -37,5 +37,5 @@ try {
     console.log(`${name}.png`);
   }
 } finally {
-  await browser.close().finally(() => shop.close());
+  await Promise.all([browser.close(), shop.close()]);
 }

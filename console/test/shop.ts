@@ -181,5 +181,9 @@ export const shopSettings = {
 export async function serveShop() {
   const served = await serveNode({ config: shopSettings }, { name: "shop" });
   const stopMembers = await fillShop(served.kafka);
-  return { ...served, close: () => stopMembers().finally(served.close) };
+  const close = async (): Promise<void> => {
+    await stopMembers();
+    await served.close();
+  };
+  return { ...served, close };
 }

@@ -75,6 +75,12 @@ export async function serveNode(options: GofkaOptions = {}, overrides: Partial<C
     ...api,
     node,
     kafka: new Kafka({ brokers: node.bootstrapServers }),
-    close: () => api.close().finally(() => node.stop()),
+    async close() {
+      try {
+        await api.close();
+      } finally {
+        await node.stop();
+      }
+    },
   };
 }

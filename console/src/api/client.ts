@@ -16,6 +16,9 @@ export type ResponseOf<Id extends OperationId> = Operations[Id]["response"];
 
 const API_ROOT = new URL("..", document.baseURI).pathname.slice(0, -1);
 
+/** The only error code that doesn't start with its HTTP status. */
+const RETRIABLE_ERROR = 50_003;
+
 export class ApiFailure extends Error {
   /** The HTTP status. 0: the server didn't respond. */
   readonly status: number;
@@ -50,7 +53,7 @@ function targetOf(id: OperationId, parameters: object): { url: string; headers: 
   const query = new URLSearchParams();
   for (const [name, value] of values) {
     if (value === undefined) continue;
-    for (const each of [value].flat()) query.append(name, String(each));
+    for (const each of [value].flat()) query.append(name, `${each as string | number}`);
   }
   return {
     url: API_ROOT + path + (query.size === 0 ? "" : `?${query}`),
@@ -66,9 +69,10 @@ export function urlOf<Id extends OperationId>(id: Id, parameters: ParametersOf<I
 /** Returns the URL of a path below the API's root, such as `/v3/openapi.json`. */
 export const apiUrl = (path: string): string => API_ROOT + path;
 
-/** Converts an error that arrives within a stream. Its code starts with the HTTP status. */
+/** Converts an error that arrives within a stream. */
 export function failureFrom({ error_code: code, message }: ErrorBody): ApiFailure {
-  return new ApiFailure(Number(String(code).slice(0, 3)), message, code);
+  const status = code === RETRIABLE_ERROR ? 503 : Number(String(code).slice(0, 3));
+  return new ApiFailure(status, message, code);
 }
 
 async function failureOf(response: Response): Promise<ApiFailure> {

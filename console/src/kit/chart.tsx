@@ -4,6 +4,7 @@ import { useEffect, useLayoutEffect, useRef, useState } from "preact/hooks";
 import type uPlot from "uplot";
 import { Button } from "./buttons.tsx";
 import { formatCompact, formatNumber, visibleText } from "./formats.ts";
+import type * as Plots from "./plot.ts";
 import { isSystemDark, theme, timeZone } from "./preferences.ts";
 import { useWidth } from "./sizes.ts";
 import { Table } from "./table/table.tsx";
@@ -29,7 +30,7 @@ function Plot(props: ChartProps & { readonly onCursor: (index: number | null) =>
   const ref = useRef<HTMLDivElement>(null);
   const width = useWidth(ref);
   const [plot, setPlot] = useState<uPlot | undefined>(undefined);
-  const [module, setModule] = useState<typeof import("./plot.ts") | undefined>(undefined);
+  const [module, setModule] = useState<typeof Plots | undefined>(undefined);
   // If the module can't be loaded, the next data tries again. The table works without it.
   useEffect(() => void import("./plot.ts").then(setModule, () => {}), [times]);
   useLayoutEffect(() => {

@@ -10,6 +10,9 @@ import { Icon } from "./icon.tsx";
 import { Notice } from "./page.tsx";
 import { Time } from "./time.tsx";
 
+/** Apache Kafka explains some denials with a dump of the whole request. */
+const REASON_LENGTH_MAX = 200;
+
 type EmptyProps = {
   readonly title: ComponentChildren;
   readonly children?: ComponentChildren;
@@ -57,7 +60,8 @@ export function Failure({
   if (error.status === 403) {
     return (
       <Empty icon="lock" title={`You don't have permission to see ${what}`}>
-        {reason} {needs && `Ask an administrator for ${needs}.`}
+        {(needs === undefined || reason.length <= REASON_LENGTH_MAX) && reason}{" "}
+        {needs && `Ask an administrator for ${needs}.`}
       </Empty>
     );
   }
@@ -86,7 +90,7 @@ export function Outdated({ query, what }: Subject & { readonly query: Query<unkn
   return (
     <Notice tone="warn">
       Can't refresh {what} since <Time ms={query.failingSinceMs} />:{" "}
-      {visibleText(query.error.message)}. Retrying.
+      {visibleText(query.error.message)}.{query.error.isTemporary && " Retrying."}
     </Notice>
   );
 }

@@ -198,6 +198,18 @@ function Written({ topic, result }: { readonly topic: string; readonly result: P
   );
 }
 
+function submitOnControlEnter(event: KeyboardEvent): void {
+  if (event.key !== "Enter" || !(event.ctrlKey || event.metaKey)) return;
+  (event.currentTarget as HTMLElement).querySelector<HTMLElement>("[type=submit]")!.click();
+}
+
+async function sendOne(topic: string, entry: Entry): Promise<ProduceSuccess | undefined> {
+  const { successes, failures } = await sendEntries(topic, [entryJson(0, entry)]);
+  if (failures.length > 0) throw new Error(failures[0]!.message);
+  refreshQueries();
+  return successes[0];
+}
+
 type Props = { readonly topic: string; readonly partitions: number };
 
 function MessageForm({ topic, partitions, initial }: Props & { readonly initial: Entry }) {
@@ -207,17 +219,6 @@ function MessageForm({ topic, partitions, initial }: Props & { readonly initial:
   const [result, setResult] = useState<ProduceSuccess | undefined>(undefined);
   const { run, error, isRunning } = useAction();
   const key = entry.key.text === "" && entry.key.original === undefined ? NULL_PART : entry.key;
-  const send = async (): Promise<void> => {
-    const json = entryJson(0, {
-      ...entry,
-      key,
-      partition: partition === "" ? undefined : Number(partition),
-    });
-    const { successes, failures } = await sendEntries(topic, [json]);
-    if (failures.length > 0) throw new Error(failures[0]!.message);
-    setResult(successes[0]);
-    refreshQueries();
-  };
   const submit = (event: Event): void => {
     event.preventDefault();
     const hasProblem = [key, entry.value, ...entry.headers.map(({ value }) => value)].some(
@@ -225,11 +226,8 @@ function MessageForm({ topic, partitions, initial }: Props & { readonly initial:
     );
     setShowsProblem(hasProblem);
     setResult(undefined);
-    if (!hasProblem) void run(send);
-  };
-  const onKeyDown = (event: KeyboardEvent): void => {
-    if (event.key !== "Enter" || !(event.ctrlKey || event.metaKey)) return;
-    (event.currentTarget as HTMLElement).querySelector<HTMLElement>("[type=submit]")!.click();
+    const sent = { ...entry, key, partition: partition === "" ? undefined : Number(partition) };
+    if (!hasProblem) void run(async () => setResult(await sendOne(topic, sent)));
   };
   return (
     <form
@@ -237,7 +235,7 @@ function MessageForm({ topic, partitions, initial }: Props & { readonly initial:
       aria-label="Message"
       aria-busy={isRunning}
       onSubmit={submit}
-      onKeyDown={onKeyDown}
+      onKeyDown={submitOnControlEnter}
     >
       <PartFields
         label="Key"
