@@ -19,6 +19,7 @@ export type GofkaOptions = {
   /** Runs dist/ instead of src/. */
   readonly compiled?: boolean;
   readonly pollMs?: number;
+  readonly readyTimeoutMs?: number;
   readonly cores?: string;
   /** Arguments for the Node.js executable. */
   readonly nodeArguments?: readonly string[];
@@ -49,6 +50,7 @@ export async function startGofka(options: GofkaOptions = {}): Promise<Broker> {
     port,
     ...(options.environment !== undefined && { environment: options.environment }),
     ...(options.pollMs !== undefined && { pollMs: options.pollMs }),
+    ...(options.readyTimeoutMs !== undefined && { readyTimeoutMs: options.readyTimeoutMs }),
     ...(options.cores !== undefined && { cores: options.cores }),
   });
 }
