@@ -1,18 +1,19 @@
 // Measures the console's lists on a large node: the response time of each, and the CPU time that an
 // open page costs the node's process. Linux only.
 //
-//   node bench/console.ts [TOPICS] [SECONDS]
+//   node bench/console.ts [TOPICS] [SECONDS] [PAGE...]
 //
 // SECONDS is how long each page stays open. It has to span the slowest reload of the catalog, which
-// comes every 200 s at the full size.
+// comes every 400 s at the full size.
 
 import { setTimeout as sleep } from "node:timers/promises";
 import type { LargeCluster } from "./console/large-cluster.ts";
 import { groupOf, startLargeCluster, topicOf, TOPICS } from "./console/large-cluster.ts";
 
-const [topics = TOPICS, seconds = topics / 45] = process.argv.slice(2).map(Number);
+const [topics = TOPICS, seconds = topics / 24] = process.argv.slice(2).map(Number);
+const chosen = process.argv.slice(4);
 const REQUESTS = 100;
-const PAGE_SIZE = 100;
+const PAGE_SIZE = 200;
 /** As often as the console asks. */
 const POLL_MS = 5_000;
 const IDLE_SECONDS_MAX = 60;
@@ -32,6 +33,12 @@ const lists: Readonly<Record<string, (n: number) => string>> = {
   "partitions of a topic": (n) => `/topics/${topicOf(n)}/partition-summaries`,
   "offsets of a group": (n) => `/consumer-groups/${groupOf(n)}/offsets`,
   search: (n) => `/search?q=${n}`,
+  overview: () => "/overview",
+  timeline: () => "/timeline",
+  history: () => `/history?page_size=${PAGE_SIZE}`,
+  nodes: () => "/node-summaries",
+  reassignments: () => "/reassignments",
+  transactions: () => "/transactions",
   "v3 topics": (n) => `/topics?${page(n)}`,
   "v3 groups": (n) => `/consumer-groups?${page(n)}`,
 };
@@ -39,6 +46,8 @@ const lists: Readonly<Record<string, (n: number) => string>> = {
 const pages: Readonly<Record<string, string>> = {
   topics: lists["topics"]!(0),
   groups: lists["groups by lag"]!(0),
+  overview: lists["overview"]!(0),
+  nodes: lists["nodes"]!(0),
 };
 
 async function timeOf(url: string): Promise<number> {
@@ -87,6 +96,7 @@ try {
   const idle = await cpuOf(node, Math.min(seconds, IDLE_SECONDS_MAX));
   console.log(`no console: ${idle.toFixed(2)}% of a core`);
   for (const [name, path] of Object.entries(pages)) {
+    if (chosen.length > 0 && !chosen.includes(name)) continue;
     const open = await cpuOf(node, seconds, base + path);
     console.log(`${name} page open: ${open.toFixed(2)}%, or ${(open - idle).toFixed(2)}% more`);
   }

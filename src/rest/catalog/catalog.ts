@@ -43,27 +43,27 @@ export class Catalog {
     this.topics = this.#facts({
       load: (names) => loadTopics(admin, names),
       weightOf: partitionsOf,
-      restMs: 1,
+      restMs: 2,
     });
     this.offsets = this.#facts({
       ...this.#inSlices(this.topics, partitionsOf, loadOffsets),
       weightOf: ({ ends }) => ends.length,
-      restMs: 4,
+      restMs: 8,
     });
     this.sizes = this.#facts({
       ...this.#inSlices(this.topics, partitionsOf, loadSizes),
       weightOf: ({ partitionBytes }) => partitionBytes.length,
-      restMs: 4,
+      restMs: 8,
     });
     this.groups = this.#facts({
       load: (ids) => loadGroups(admin, ids),
       weightOf: () => 1,
-      restMs: 2,
+      restMs: 3,
     });
     this.lags = this.#facts({
       ...this.#inSlices(this.groups, () => 2 * GROUP_WEIGHT, loadLags),
       weightOf: ({ partitions }) => GROUP_WEIGHT + partitions,
-      restMs: 2,
+      restMs: 3,
     });
     const names = { weightOf: () => 1, restMs: 2 };
     this.users = this.#facts({ ...names, load: () => loadUsers(admin) });

@@ -48,7 +48,7 @@ const SMALL_WAIT_MS = 3_000;
 const LARGE_WAIT_MS = 100;
 const SORTED_WAIT_MS = 20_000;
 const PAGE_KEYS_MAX = 500;
-const PAGE_REST_MS = 8;
+const PAGE_REST_MS = 12;
 const PAGE_REST_MS_MIN = 1_000;
 /** A broker may learn of a change this long after the controller has acknowledged it. */
 const SETTLE_MS = 3_000;
@@ -107,13 +107,15 @@ export class Facts<Value> {
 
   /**
    * Like `all`, for figures that a list can do without: doesn't reject, and doesn't wait long. A
-   * list that is sorted or filtered by the figures sets `waits`.
+   * list that is sorted or filtered by the figures sets `waits`. A page that shows only a part
+   * that rarely changes sets `isIncidental`, and reloads less often.
    */
-  async soon({ waits = false } = {}): Promise<Known<Value>> {
+  async soon({ waits = false, isIncidental = false } = {}): Promise<Known<Value>> {
     const { base } = this.#source;
     if (base?.known.asOfMs === null) await within(SMALL_WAIT_MS, base.all());
     if (waits) await within(SORTED_WAIT_MS, this.all());
-    else if (this.isLarge || base?.isLarge === true) this.#reloadLater();
+    else if (this.isLarge || base?.isLarge === true)
+      this.#reloadLater(isIncidental ? RESTS_MAX - 1 : 1);
     else await within(SMALL_WAIT_MS, this.all());
     return this.known;
   }
@@ -158,9 +160,9 @@ export class Facts<Value> {
   }
 
   /** The delay lets the current request finish first. It uses the same connection. */
-  #reloadLater(): void {
+  #reloadLater(rests = 1): void {
     if (this.#isScheduled || this.#isDenied) return;
-    if (monotonicMs() - this.#loadedMs < this.#restMs) return;
+    if (monotonicMs() - this.#loadedMs < rests * this.#restMs) return;
     this.#isScheduled = true;
     void pause(LARGE_WAIT_MS)
       .then(() => this.#reload())

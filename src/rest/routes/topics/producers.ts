@@ -49,6 +49,7 @@ export const producerRoutes = [
       response: Type.Object(
         {
           ...listFields("TopicProducerList", TopicProducer),
+          producers_count: Type.Integer({ description: "Ignores `search`." }),
           open_transactions_count: Type.Integer(),
           notices: Notices,
         },
@@ -75,6 +76,7 @@ export const producerRoutes = [
       return {
         kind: "TopicProducerList" as const,
         ...pageOf(request, rows, list),
+        producers_count: rows.length,
         open_transactions_count: rows.filter((row) => row.open_partitions.length > 0).length,
         notices: noticesOf("producers", { error }),
       };

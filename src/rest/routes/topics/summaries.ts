@@ -90,7 +90,7 @@ const listTopicSummaries = clusterRoute(
     const [offsets, sizes, lags] = await Promise.all([
       catalog.offsets.soon({ waits: column === "records" }),
       catalog.sizes.soon({ waits: column === "bytes" }),
-      catalog.lags.soon({ waits: column === "groups_count" }),
+      catalog.lags.soon({ waits: column === "groups_count", isIncidental: true }),
       // Finds a topic that another client has just created.
       catalog.topics.freshen(/^[\w.-]{1,249}$/.test(query.search ?? "") ? [query.search!] : []),
     ]);
@@ -146,7 +146,7 @@ const getTopicSummary = clusterRoute(
     const topic = await describeTopic(caller.admin, params.topic_name);
     const [{ offsets, sizes, notices }, lags] = await Promise.all([
       figuresOf(caller.admin, topic),
-      caller.state(Catalog).lags.soon(),
+      caller.state(Catalog).lags.soon({ isIncidental: true }),
     ]);
     const summary = summaryOf(topic, offsets, sizes, groupCounter(lags)(topic.name));
     return { kind: "TopicDetails" as const, topic_id: topic.topicId, ...summary, notices };

@@ -1,0 +1,105 @@
+// The dialog that creates a topic. Empty fields keep the cluster's defaults.
+
+import "./topics.css";
+import { useState } from "preact/hooks";
+import {
+  FormDialog,
+  href,
+  mutate,
+  navigate,
+  SelectField,
+  TextField,
+  toast,
+} from "../../kit/index.ts";
+
+const HOUR_MS = 3_600_000;
+const retentions = [
+  ["", "Cluster default"],
+  [`retention.ms=${HOUR_MS}`, "For 1 hour"],
+  [`retention.ms=${24 * HOUR_MS}`, "For 1 day"],
+  [`retention.ms=${7 * 24 * HOUR_MS}`, "For 7 days"],
+  [`retention.ms=${30 * 24 * HOUR_MS}`, "For 30 days"],
+  ["retention.ms=-1", "Forever"],
+  ["cleanup.policy=compact", "The last one of each key (compact)"],
+] as const;
+
+export function CreateTopic({ onClose }: { readonly onClose: () => void }) {
+  const [name, setName] = useState("");
+  const [partitions, setPartitions] = useState("");
+  const [replicas, setReplicas] = useState("");
+  const [retention, setRetention] = useState("");
+  const [others, setOthers] = useState("");
+  const lines = [retention, ...others.split("\n")].map((line) => line.trim()).filter(Boolean);
+  const isValidName = /^[\w.-]{0,249}$/.test(name);
+  const wrongLine = lines.find((line) => line.indexOf("=") < 1);
+  const create = async (): Promise<void> => {
+    const settings = new Map(lines.map((line) => line.split(/\s*=\s*(.*)/, 2) as [string, string]));
+    await mutate(
+      "createKafkaTopic",
+      {},
+      {
+        topic_name: name,
+        ...(partitions !== "" && { partitions_count: Number(partitions) }),
+        ...(replicas !== "" && { replication_factor: Number(replicas) }),
+        configs: [...settings].map(([key, value]) => ({ name: key, value })),
+      },
+    );
+    toast(`Created topic ${name}.`);
+    navigate(href(["topics", name]));
+  };
+  const count = { type: "number", min: 1, placeholder: "Cluster default" } as const;
+  return (
+    <FormDialog
+      title="Create topic"
+      action="Create topic"
+      canSubmit={name !== "" && isValidName && !wrongLine}
+      onSubmit={create}
+      onClose={onClose}
+    >
+      <TextField
+        label="Name"
+        isCode
+        required
+        value={name}
+        onChange={setName}
+        error={
+          isValidName
+            ? undefined
+            : "Use at most 249 letters, digits, periods, underscores and hyphens."
+        }
+      />
+      <div class="topics-fields">
+        <TextField
+          {...count}
+          label="Partitions"
+          value={partitions}
+          onChange={setPartitions}
+          hint="You can add more later, but not remove any."
+        />
+        <TextField
+          {...count}
+          label="Replicas"
+          value={replicas}
+          onChange={setReplicas}
+          hint="At most one on each node."
+        />
+      </div>
+      <SelectField
+        label="Keep records"
+        value={retention}
+        onChange={setRetention}
+        options={retentions}
+      />
+      <TextField
+        label="Other settings"
+        isCode
+        rows={2}
+        placeholder="min.insync.replicas=2"
+        value={others}
+        onChange={setOthers}
+        hint="One name=value on each line."
+        error={wrongLine && "Write one name=value on each line."}
+      />
+    </FormDialog>
+  );
+}
