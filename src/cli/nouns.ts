@@ -113,6 +113,17 @@ export const nouns: Readonly<Record<string, Noun>> = {
       set: () => import("./verbs/quotas/set.ts"),
     },
   },
+  profile: {
+    description: "save how to connect to a cluster under a name",
+    verbs: {
+      list: () => import("./verbs/profile/list.ts"),
+      show: () => import("./verbs/profile/show.ts"),
+      create: () => import("./verbs/profile/create.ts"),
+      set: () => import("./verbs/profile/set.ts"),
+      use: () => import("./verbs/profile/use.ts"),
+      delete: () => import("./verbs/profile/delete.ts"),
+    },
+  },
   bench: {
     description: "measure throughput and latency",
     verbs: {
@@ -142,6 +153,10 @@ export function withVerbJoined(words: readonly string[]): readonly string[] {
 export const singles: Readonly<
   Record<string, { readonly description: string; readonly load: Load }>
 > = {
+  console: {
+    description: "serve the web console and the REST API for any cluster",
+    load: () => import("./verbs/console.ts"),
+  },
   consume: { description: "read records from topics", load: () => import("./verbs/consume.ts") },
   dev: { description: "start a local node for development", load: () => import("./verbs/dev.ts") },
   doctor: {

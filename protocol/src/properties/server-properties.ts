@@ -97,3 +97,10 @@ export function unescape(raw: string): string | undefined {
   }
   return plain;
 }
+
+/** Escapes a value for a .properties file, which Java reads as Latin-1. */
+export function escapeValue(value: string): string {
+  return value
+    .replaceAll("\\", "\\\\")
+    .replace(/^ | $|[^ -~]/g, (unit) => `\\u${unit.charCodeAt(0).toString(16).padStart(4, "0")}`);
+}

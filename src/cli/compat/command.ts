@@ -4,10 +4,11 @@ import type { AdminRequests } from "../../../clients/node/src/admin/requests.ts"
 import type { KafkaOptions } from "../../../clients/node/src/api/kafka-options.ts";
 import { kafkaOptionsFrom } from "../../../clients/node/src/client-properties.ts";
 import { ClientError } from "../../../clients/node/src/client-error.ts";
-import { connectWith, readProperties } from "../frame/connect.ts";
+import { connectWith } from "../frame/connect.ts";
 import { CommandError, ExitCode, usageError } from "../frame/errors.ts";
 import type { Terminal } from "../frame/terminal.ts";
 import { outliveLostOutput, processTerminal } from "../frame/terminal.ts";
+import { readProperties } from "../frame/text-files.ts";
 import { visibleLines } from "../frame/text.ts";
 import { tokensFrom } from "../../../protocol/src/adapters/oauth-tokens.ts";
 import { wantsHelp } from "../options.ts";

@@ -112,6 +112,10 @@ async function namesOf(
   if (names === "files") return [FILES];
   const closables: Closable[] = [];
   try {
+    if (names === "profiles") {
+      const { ProfileFolder } = await import("../profiles/profile-folder.ts");
+      return new ProfileFolder(terminal.environment).names();
+    }
     const args = parseCommandArgs("gofka", asking, connectionWords(before), terminal.environment);
     const requests = await makeCall(asking, args, terminal, closables).requests();
     if (names === "topics") {
@@ -133,7 +137,7 @@ const asking: Verb = { description: "", run: async () => {} };
 
 /** Picks out the connection options that have been typed so far. */
 function connectionWords(before: readonly string[]): readonly string[] {
-  const names = ["--bootstrap-server", "-b", "--command-config"];
+  const names = ["--bootstrap-server", "-b", "--command-config", "--profile"];
   const found = before.flatMap((word, at) => {
     if (names.includes(word)) return before.slice(at, at + 2);
     return names.some((name) => word.startsWith(`${name}=`)) ? [word] : [];

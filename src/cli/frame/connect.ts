@@ -1,25 +1,28 @@
-// Connects to the cluster named by `--bootstrap-server` and `--command-config`.
+// Connects to the cluster named by `--bootstrap-server`, `--command-config` or a profile.
 
-import { readFileSync } from "node:fs";
-import { decodeText } from "../../../protocol/src/base/decode-text.ts";
 import { AdminRequests } from "../../../clients/node/src/admin/requests.ts";
 import { settingsOf } from "../../../clients/node/src/api/client-settings.ts";
 import type { KafkaOptions } from "../../../clients/node/src/api/kafka-options.ts";
 import { Session } from "../../../clients/node/src/api/session.ts";
 import { ClientError } from "../../../clients/node/src/client-error.ts";
-import { parseProperties } from "../../../protocol/src/properties/server-properties.ts";
 import { tcpSockets } from "../../net/sockets.ts";
 import { realClock } from "../../../protocol/src/adapters/clock.ts";
 import { realRandom } from "../../../protocol/src/adapters/random.ts";
+import { chosenProfile } from "../profiles/choice.ts";
+import type { Profile, Properties } from "../profiles/profile.ts";
 import { CommandError, ExitCode, usageError } from "./errors.ts";
 import type { Args } from "./given.ts";
+import { readProperties } from "./text-files.ts";
 
 const DEFAULT_SERVER = "127.0.0.1:9092";
 /** Kept short, because a person is waiting. */
 const CONNECT_WITHIN_MS = 10_000;
 
 /** Builds client options, as `new Kafka()` accepts them, from the command line. */
-export async function kafkaOptionsOf(args: Args): Promise<KafkaOptions> {
+export async function kafkaOptionsOf(
+  args: Args,
+  profile: Profile | undefined = chosenProfile(args),
+): Promise<KafkaOptions> {
   const timeoutMs = args.durationMs("--timeout") ?? 30_000;
   const own = {
     clientId: "gofka",
@@ -29,36 +32,33 @@ export async function kafkaOptionsOf(args: Args): Promise<KafkaOptions> {
     retry: { retries: 0 },
   };
   const servers = args.text("--bootstrap-server");
+  if (profile !== undefined) {
+    const brokers = args.isTyped("--bootstrap-server") ? servers : profile.brokers;
+    return { ...own, ...(await optionsIn(profile.file, profile.properties, brokers)) };
+  }
   const file = args.text("--command-config");
   if (file === undefined) return { ...own, brokers: servers ?? DEFAULT_SERVER };
-  const { kafkaOptionsFrom } = await import("../../../clients/node/src/client-properties.ts");
-  const { tokensFrom } = await import("../../../protocol/src/adapters/oauth-tokens.ts");
   const properties = readProperties(file);
   // Brokers in an explicitly named file override GOFKA_BOOTSTRAP_SERVER.
   const isWeaker = args.isTyped("--command-config") && !args.isTyped("--bootstrap-server");
   const brokers = isWeaker ? (properties["bootstrap.servers"] ?? servers) : servers;
-  return understood(file, () => {
-    const named = brokers === undefined ? {} : { brokers };
-    const found = kafkaOptionsFrom(properties, named, tokensFrom);
-    return { ...own, ...found };
-  });
+  return { ...own, ...(await optionsIn(file, properties, brokers)) };
 }
 
-/** Reads a Kafka client properties file. */
-export function readProperties(file: string): Readonly<Record<string, string>> {
-  let text: string;
-  try {
-    text = decodeText(readFileSync(file)).text;
-  } catch (error) {
-    throw usageError(`cannot read ${file}: ${(error as Error).message}`);
-  }
-  const parsed = parseProperties(text);
-  if ("properties" in parsed) return parsed.properties;
-  throw usageError(`${file}: ${parsed.problems.join("; ")}`);
+/** Converts client properties to options. `where` names their source in errors. */
+export async function optionsIn(
+  where: string,
+  properties: Properties,
+  brokers: string | undefined,
+): Promise<KafkaOptions> {
+  const { kafkaOptionsFrom } = await import("../../../clients/node/src/client-properties.ts");
+  const { tokensFrom } = await import("../../../protocol/src/adapters/oauth-tokens.ts");
+  const named = brokers === undefined ? {} : { brokers };
+  return understood(where, () => kafkaOptionsFrom(properties, named, tokensFrom));
 }
 
 /** The client reports invalid options with a `TypeError`. Turns that into a usage error. */
-function understood<T>(where: string, read: () => T): T {
+export function understood<T>(where: string, read: () => T): T {
   try {
     return read();
   } catch (error) {
@@ -103,6 +103,6 @@ const names: readonly (readonly [RegExp, string])[] = [
   [/remove the ssl option/, "set security.protocol=PLAINTEXT or SASL_PLAINTEXT"],
 ];
 
-function inOptions(sentence: string): string {
+export function inOptions(sentence: string): string {
   return names.reduce((text, [option, word]) => text.replace(option, word), sentence);
 }

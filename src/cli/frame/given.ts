@@ -7,6 +7,8 @@ import { notOneOf, parseInteger, parsePair, readWords } from "../options.ts";
 import { usageError } from "./errors.ts";
 import type { Options, OptionSpec, Verb } from "./verb.ts";
 
+export type Environment = Readonly<Record<string, string | undefined>>;
+
 export const formats = ["text", "wide", "json", "yaml", "csv"] as const;
 export type Format = (typeof formats)[number];
 
@@ -20,6 +22,11 @@ export const clusterOptions = {
     description: "Kafka client properties file with TLS, login and broker settings",
     value: "FILE",
     names: "files",
+  },
+  "--profile": {
+    description: "connect with the settings that 'gofka profile create' has saved",
+    value: "NAME",
+    names: "profiles",
   },
   "--timeout": {
     description: "request timeout, in seconds or with a unit like 500ms or 2m (default 30)",
@@ -43,6 +50,7 @@ export const yesOption = {
 export const variables: Readonly<Record<string, string>> = {
   "--bootstrap-server": "GOFKA_BOOTSTRAP_SERVER",
   "--command-config": "GOFKA_COMMAND_CONFIG",
+  "--profile": "GOFKA_PROFILE",
   "--timeout": "GOFKA_TIMEOUT",
   "--format": "GOFKA_FORMAT",
 };
@@ -59,20 +67,22 @@ export function optionText(name: string, { value }: OptionSpec): string {
 }
 
 /**
- * Returns an option's environment variable. GOFKA_FORMAT doesn't apply to a command's own
- * `--format`.
+ * Returns an option's environment variable. Variables apply only to the common options, not to a
+ * command's own option of the same name.
  */
 export function variableOf(command: Verb, name: string): string | undefined {
-  return name === "--format" && command.gives === undefined ? undefined : variables[name];
+  const isCommon = name === "--format" ? command.gives !== undefined : command.isLocal !== true;
+  return isCommon ? variables[name] : undefined;
 }
 
-/** Returns a command's own options plus the common ones. */
+/** Returns a command's own options plus the common ones, which its own can replace. */
 export function optionsOf(command: Verb): Options {
   return {
     ...command.options,
     ...(command.confirms !== undefined ? yesOption : {}),
     ...(command.gives === undefined ? {} : formatOption),
     ...(command.isLocal === true ? {} : clusterOptions),
+    ...command.options,
   };
 }
 
@@ -80,6 +90,7 @@ export class Args {
   /** Full command name, such as `gofka topics create`. */
   readonly called: string;
   readonly words: readonly string[];
+  readonly environment: Environment;
   private readonly values: ReadonlyMap<string, readonly (string | null)[]>;
   /** For options that came from the environment: the variable's name. */
   private readonly variables: ReadonlyMap<string, string>;
@@ -89,7 +100,9 @@ export class Args {
     words: readonly string[],
     values: ReadonlyMap<string, readonly (string | null)[]>,
     variables: ReadonlyMap<string, string>,
+    environment: Environment,
   ) {
+    this.environment = environment;
     this.called = called;
     this.words = words;
     this.values = values;
@@ -156,7 +169,7 @@ export function parseCommandArgs(
   called: string,
   command: Verb,
   typed: readonly string[],
-  environment: Readonly<Record<string, string | undefined>>,
+  environment: Environment,
 ): Args {
   const options = optionsOf(command);
   const kinds: Record<string, OptionKinds[string]> = {};
@@ -181,7 +194,7 @@ export function parseCommandArgs(
   }
   const words = read.filter(({ name }) => name === null).map(({ value }) => value ?? "");
   checkWords(called, command.takes ?? "", words);
-  return new Args(called, words, values, used);
+  return new Args(called, words, values, used, environment);
 }
 
 function valuesOf(read: readonly ReadWord[], options: Options): Map<string, (string | null)[]> {

@@ -45,7 +45,8 @@ Examples:
   gofka start
   gofka topics create orders
 
-Commands connect to 127.0.0.1:9092 unless you set --bootstrap-server (-b) or GOFKA_BOOTSTRAP_SERVER.
+Commands connect to 127.0.0.1:9092 unless you set --bootstrap-server (-b) or GOFKA_BOOTSTRAP_SERVER,
+or use a profile.
 Run 'gofka COMMAND --help' (-h) for details, or 'gofka --version' (-v) for the version.
 `;
 }

@@ -9,6 +9,7 @@ import { wantsHelp } from "../options.ts";
 import type { Closable } from "./call.ts";
 import { makeCall } from "./call.ts";
 import { CommandError, ExitCode, explainError, usageError } from "./errors.ts";
+import type { Args } from "./given.ts";
 import { parseCommandArgs } from "./given.ts";
 import type { Terminal } from "./terminal.ts";
 import { outliveLostOutput, processTerminal } from "./terminal.ts";
@@ -99,6 +100,7 @@ async function run(
   terminal: Terminal,
 ): Promise<number> {
   const args = parseCommandArgs(called, command, typed, terminal.environment);
+  await checkWritable(command, args);
   const closables: Closable[] = [];
   try {
     return (await command.run(makeCall(command, args, terminal, closables))) ?? ExitCode.OK;
@@ -107,6 +109,15 @@ async function run(
     // Save the code that V8 has compiled, so the next command starts faster.
     startupFinished.publish(undefined);
   }
+}
+
+async function checkWritable({ isLocal, changes, writesWith }: Verb, args: Args): Promise<void> {
+  const writes = writesWith === undefined ? changes === true : args.has(writesWith);
+  if (!writes || isLocal === true || args.has("--dry-run")) return;
+  const { chosenProfile } = await import("../profiles/choice.ts");
+  const profile = chosenProfile(args);
+  if (profile?.isReadOnly !== true) return;
+  throw usageError(`profile "${profile.name}" is read-only; nothing was changed`);
 }
 
 async function commandErrorOf(error: unknown): Promise<CommandError> {

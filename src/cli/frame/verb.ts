@@ -18,7 +18,7 @@ export type OptionSpec = {
 
 export type Options = Readonly<Record<`--${string}`, OptionSpec>>;
 
-export type CompletionSource = "topics" | "groups" | "files";
+export type CompletionSource = "topics" | "groups" | "profiles" | "files";
 
 /** An output field. In `Fields`, a plain string is shorthand for `{ description }`. */
 export type FieldSpec = {
@@ -60,6 +60,8 @@ export type Verb<F extends Fields = Fields> = {
   readonly isOne?: true;
   /** The command makes changes, so it keeps running if stdout is closed. */
   readonly changes?: true;
+  /** The command changes the cluster only with this option. A read-only profile rejects it. */
+  readonly writesWith?: `--${string}`;
   /** The command asks for confirmation, always or only with the named option. Adds `--yes`. */
   readonly confirms?: true | `--${string}`;
   /** The command doesn't connect to a cluster, so it has no connection options. */

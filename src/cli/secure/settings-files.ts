@@ -1,5 +1,6 @@
 // The settings files that `gofka secure` writes: one for the node, and one per client library.
 
+import { escapeValue } from "../../../protocol/src/properties/server-properties.ts";
 import type { InitialUser } from "../../config/login-config.ts";
 import { initialUserText } from "../../config/login-config.ts";
 import type { SecureArguments } from "./arguments.ts";
@@ -16,15 +17,6 @@ export type NodePlaces = {
 
 export const MECHANISM = "SCRAM-SHA-512";
 
-/**
- * Escapes a path for a .properties file, where a backslash starts an escape and Java reads Latin-1.
- */
-function escaped(path: string): string {
-  return path
-    .replaceAll("\\", "\\\\")
-    .replace(/[^ -~]/g, (unit) => `\\u${unit.charCodeAt(0).toString(16).padStart(4, "0")}`);
-}
-
 export function nodeProperties(
   { nodeId, port, voters }: Pick<SecureArguments, "nodeId" | "port" | "voters">,
   places: NodePlaces,
@@ -36,9 +28,9 @@ listeners=SASL_SSL://:${port}
 inter.broker.listener.name=SASL_SSL
 sasl.enabled.mechanisms=${MECHANISM}
 ssl.keystore.type=PEM
-ssl.keystore.location=${escaped(places.node)}
+ssl.keystore.location=${escapeValue(places.node)}
 ssl.truststore.type=PEM
-ssl.truststore.location=${escaped(places.clientsAuthority)}
+ssl.truststore.location=${escapeValue(places.clientsAuthority)}
 
 # The initial superuser. Only its SCRAM keys are stored here, not its password.
 gofka.initial.users=${initialUserText(admin)}
@@ -47,8 +39,8 @@ super.users=User:${admin.name}
 
 # Traffic between nodes uses a separate authority. The certificate identifies node ${nodeId}.
 ${quorumProperties(nodeId, voters)}listener.security.protocol.map=SASL_SSL:SASL_SSL,CONTROLLER:SSL
-listener.name.controller.ssl.keystore.location=${escaped(places.peer)}
-listener.name.controller.ssl.truststore.location=${escaped(places.nodesAuthority)}
+listener.name.controller.ssl.keystore.location=${escapeValue(places.peer)}
+listener.name.controller.ssl.truststore.location=${escapeValue(places.nodesAuthority)}
 `;
 }
 
@@ -74,7 +66,7 @@ export function clientFiles(
 sasl.mechanism=${MECHANISM}
 sasl.jaas.config=${jaas} username="${name}" password="${password}";
 ssl.truststore.type=PEM
-ssl.truststore.location=${escaped(authority)}
+ssl.truststore.location=${escapeValue(authority)}
 `,
     "client-librdkafka.properties": `security.protocol=SASL_SSL
 sasl.mechanisms=${MECHANISM}

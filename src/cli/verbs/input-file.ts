@@ -1,18 +1,13 @@
 // Reads text and CSV files in any common encoding and with any line endings. `-` means stdin.
 
-import { readFileSync } from "node:fs";
 import { CsvReader, separatorIn } from "../../base/csv.ts";
 import { decodeText } from "../../../protocol/src/base/decode-text.ts";
-import { CommandError, usageError } from "../frame/errors.ts";
+import { CommandError } from "../frame/errors.ts";
 import type { Terminal } from "../frame/terminal.ts";
+import { readTextFile } from "../frame/text-files.ts";
 
 export async function readText(file: string, terminal: Terminal): Promise<string> {
-  if (file === "-") return decodeText(await terminal.readAll()).text;
-  try {
-    return decodeText(readFileSync(file)).text;
-  } catch (error) {
-    throw usageError(`cannot read ${file}: ${(error as Error).message}`);
-  }
+  return file === "-" ? decodeText(await terminal.readAll()).text : readTextFile(file);
 }
 
 export type CsvLine = { readonly number: number; readonly cells: readonly string[] };

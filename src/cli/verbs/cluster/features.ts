@@ -37,6 +37,7 @@ export const command = verb({
     max: "highest level that the broker supports",
   },
   changes: true,
+  writesWith: "--set",
   confirms: "--set",
   details: "Most upgrades can't be undone, and prevent nodes of older releases from joining.",
   async run({ args, show, say, confirm, requests: connect }) {

@@ -3,11 +3,9 @@
 import { randomBytes } from "node:crypto";
 import type { ScramMechanism } from "../../../../clients/node/src/admin/users.ts";
 import { alterScramUsers } from "../../../../clients/node/src/admin/users.ts";
-import type { Call } from "../../frame/call.ts";
 import { errorField, showChanges } from "../../frame/call.ts";
-import { usageError } from "../../frame/errors.ts";
 import { verb } from "../../frame/verb.ts";
-import { readText } from "../input-file.ts";
+import { passwordFor, passwordOption } from "../password.ts";
 
 const mechanisms = ["SCRAM-SHA-256", "SCRAM-SHA-512"] as const satisfies readonly ScramMechanism[];
 const SALT_BYTES = 32;
@@ -18,11 +16,7 @@ export const command = verb({
   description: "set or change a user's SCRAM password",
   takes: "USER",
   options: {
-    "--password-file": {
-      description: "read the password from this file's first line; - for stdin (default: prompt)",
-      value: "FILE",
-      names: "files",
-    },
+    ...passwordOption,
     "--mechanism": {
       description: "SCRAM mechanism (default SCRAM-SHA-512)",
       value: "NAME",
@@ -52,23 +46,3 @@ Brokers receive a salted hash, never the password.`,
     );
   },
 });
-
-async function passwordFor(
-  user: string,
-  { args, terminal }: Pick<Call, "args" | "terminal">,
-): Promise<string> {
-  const file = args.text("--password-file");
-  if (file !== undefined) {
-    const [password = ""] = (await readText(file, terminal)).split(/\r\n|\r|\n/);
-    if (password === "") throw usageError(`the first line of ${file} is empty`);
-    return password;
-  }
-  if (!terminal.isInteractive) {
-    throw usageError("--password-file is required when not running interactively");
-  }
-  const typed = await terminal.ask(`Password for ${user}: `, { isSecret: true });
-  if (typed === "") throw usageError("the password is empty; nothing was changed");
-  const again = await terminal.ask("Confirm password: ", { isSecret: true });
-  if (again !== typed) throw usageError("the passwords don't match; nothing was changed");
-  return typed;
-}
