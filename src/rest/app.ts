@@ -5,7 +5,7 @@ import type { IncomingMessage, ServerResponse } from "node:http";
 import type { FastifyInstance, FastifyReply, FastifyRequest } from "fastify";
 import Fastify from "fastify";
 import type { Cluster } from "./cluster.ts";
-import { ApiError, apiErrorOf } from "./errors.ts";
+import { ApiError, apiErrorOf, noSuchRoute } from "./errors.ts";
 import type { Limits } from "./limits.ts";
 import { defaultLimits } from "./limits.ts";
 import { Callers } from "./login/callers.ts";
@@ -99,7 +99,7 @@ function createRouter(
   app.setNotFoundHandler((request, reply) => {
     const url = request.url.split("?")[0]!;
     const allow = methods.filter((method) => app.findRoute({ method, url }) !== null).join(", ");
-    if (allow === "") throw new ApiError(404, `no such route: ${request.method} ${url}`);
+    if (allow === "") throw noSuchRoute(request.method, url);
     void reply.header("allow", allow);
     throw new ApiError(405, `${url} only supports ${allow}`);
   });

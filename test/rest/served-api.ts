@@ -43,7 +43,7 @@ export async function serveApiWith(options: Omit<ApiOptions, "onFailure">, port 
   const server = createServer(api.handle).listen(port, "127.0.0.1");
   await once(server, "listening");
   const url = `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
-  const clusterUrl = `${url}/v3/clusters/${clusters[0]!.name}`;
+  const clusterUrl = `${url}/v3/clusters/${clusters[0]?.name}`;
   return {
     url,
     clusterUrl,

@@ -4,7 +4,7 @@ import { createSecureContext } from "node:tls";
 import { addressesOf } from "../../../clients/node/src/api/client-settings.ts";
 import { bootstrapAddress } from "../../../protocol/src/base/bootstrap-address.ts";
 import { errorText } from "../../../protocol/src/base/error-text.ts";
-import { isLoopback } from "../../http/server.ts";
+import { isLoopback } from "../../base/loopback.ts";
 import type { Call } from "../frame/call.ts";
 import { kafkaOptionsOf, understood } from "../frame/connect.ts";
 import { usageError } from "../frame/errors.ts";

@@ -5,9 +5,10 @@ import type { AddressInfo } from "node:net";
 import { bootstrapAddress } from "../../../protocol/src/base/bootstrap-address.ts";
 import { errorText } from "../../../protocol/src/base/error-text.ts";
 import { setTimeout } from "../../../protocol/src/base/timers.ts";
-import { isLoopback } from "../../http/server.ts";
+import { isLoopback } from "../../base/loopback.ts";
 import { createApi } from "../../rest/app.ts";
 import { randomToken } from "../../rest/login/credentials.ts";
+import { readConsoleFiles } from "../../start/console-files.ts";
 import type { Call } from "../frame/call.ts";
 import { Interruption } from "../signals.ts";
 import { OpenIdClient } from "./open-id.ts";
@@ -41,6 +42,7 @@ export async function startConsole(plan: ConsolePlan, say: Say) {
   const api = await createApi({
     clusters,
     basePath: plan.basePath,
+    consoleFiles: readConsoleFiles,
     onFailure: (error) => warn(`internal error: ${(error as Error).stack ?? errorText(error)}`),
   });
   const server = await listen(plan, api.handle);

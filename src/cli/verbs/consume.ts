@@ -28,6 +28,7 @@ export const command = verb({
   description: "read records from topics",
   takes: "TOPIC...",
   names: "topics",
+  writesWith: "--group",
   options: {
     "--from": { description: "where to start (default beginning)", value: POSITION },
     "--last": { description: "start with the last N records of each partition", value: "N" },

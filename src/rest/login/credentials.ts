@@ -2,7 +2,7 @@
 
 import { createHmac, randomBytes, timingSafeEqual } from "node:crypto";
 import type { IncomingMessage } from "node:http";
-import { TLSSocket } from "node:tls";
+import type { TLSSocket } from "node:tls";
 import type { Cluster, Credentials } from "../cluster.ts";
 import { ApiError } from "../errors.ts";
 
@@ -30,18 +30,21 @@ export function isSameToken(one: string, other: string): boolean {
  * Returns the first credentials of a kind that the cluster accepts. Others are ignored, because a
  * proxy may pass on its own `Authorization` header.
  */
-export function credentialsOf(request: IncomingMessage, { name, logins }: Cluster): Credentials {
+export function credentialsOf(request: IncomingMessage, cluster: Cluster): Credentials {
+  const { name, logins, notice } = cluster;
   const [, scheme = "", value = ""] =
     /^(\w+) +(.*)$/.exec(request.headers.authorization ?? "") ?? [];
   if (/^basic$/i.test(scheme) && logins.includes("password")) return passwordIn(value);
   if (/^bearer$/i.test(scheme) && logins.includes("token")) return { kind: "token", token: value };
-  const { socket } = request;
-  if (logins.includes("certificate") && socket instanceof TLSSocket && socket.authorized) {
+  // On a node, the socket is relayed from another thread and only looks like a TLSSocket.
+  const socket = request.socket as TLSSocket;
+  if (logins.includes("certificate") && socket.authorized) {
     const certificate = socket.getPeerX509Certificate()?.raw;
     if (certificate !== undefined) return { kind: "certificate", certificate };
   }
   if (logins.includes("none")) return { kind: "none" };
-  throw unauthorized(`cluster "${name}" requires a login: ${logins.join(" or ")}`);
+  const kinds = logins.length === 0 ? "" : ` with a ${logins.join(" or ")}`;
+  throw unauthorized(`cluster "${name}" requires a login${kinds}${notice ? `. ${notice}` : ""}`);
 }
 
 function passwordIn(encoded: string): Credentials {

@@ -8,8 +8,8 @@ import { accepts, encoders } from "./compression.ts";
 export type ConsoleFiles = () => Promise<ReadonlyMap<string, Uint8Array>>;
 
 const INDEX = "index.html";
-/** The name of such a file changes with its content. */
-const hashed = /^assets\/|-[\dA-Z]{8}\.\w+$/;
+/** The name of each file in this folder changes with its content. */
+const ASSETS = "assets/";
 
 const types = new Map([
   ["html", "text/html; charset=utf-8"],
@@ -40,16 +40,15 @@ type ServedFile = {
 
 export function serveConsole(app: FastifyInstance, load: ConsoleFiles, basePath: string): void {
   let loading: Promise<ReadonlyMap<string, ServedFile>> | undefined;
-  const handler = async ({ raw, params }: FastifyRequest, reply: FastifyReply) => {
+  const handler = async ({ params }: FastifyRequest, reply: FastifyReply) => {
     loading ??= load().then((files) => prepare(files, basePath));
     const files = await loading.catch((error: unknown) => {
       loading = undefined;
       throw error;
     });
     const { "*": path = "" } = params as { "*"?: string };
-    // The address of a page can end like a file name: topics/orders.v2
-    const isPage = !/\.\w+$/.test(path) || raw.headers.accept?.includes("text/html") === true;
-    const file = files.get(path) ?? (isPage ? files.get(INDEX) : undefined);
+    // Any other path is a page, even if it ends like a file name: topics/orders.js
+    const file = files.get(path) ?? (path.startsWith(ASSETS) ? undefined : files.get(INDEX));
     if (file === undefined) throw new ApiError(404, `the console has no file "${path}"`);
     return await send(reply, file);
   };
@@ -78,7 +77,7 @@ async function send(reply: FastifyReply, { name, bytes, encoded }: ServedFile) {
   return await reply
     .headers({
       "content-type": types.get(name.split(".").at(-1)!) ?? "application/octet-stream",
-      "cache-control": hashed.test(name) ? "public, max-age=31536000, immutable" : "no-cache",
+      "cache-control": name.startsWith(ASSETS) ? "public, max-age=31536000, immutable" : "no-cache",
       "content-security-policy": policy,
       vary: "accept-encoding",
       ...(encoding && { "content-encoding": encoding }),

@@ -45,7 +45,7 @@ export class RouteRunner {
       const run = async () =>
         await this.#respond(route, {
           ...{ raw, reply, signal, callers },
-          params: parseParams(params),
+          params: parseParams(withUnsendable(params as object, raw)),
           query: parseQuery(query),
           body: await this.#bodyOf(route, raw),
           baseUrl: originOf(raw).origin + basePath,
@@ -93,6 +93,19 @@ export class RouteRunner {
     if (checksResponses) checkResponse(route, result);
     await sendJson(reply, result);
   }
+}
+
+/**
+ * A group or user can be named `.`, `..` or nothing, which browsers drop from a path. The console
+ * then puts `-` in the path, and the name in a header.
+ */
+function withUnsendable(params: object, { headers }: ApiRequest["raw"]): object {
+  const header = headers["gofka-path-parameters"];
+  if (typeof header !== "string") return params;
+  const names = [...new URLSearchParams(header)].filter(
+    ([key, name]) => Reflect.get(params, key) === "-" && /^\.{0,2}$/.test(name),
+  );
+  return { ...params, ...Object.fromEntries(names) };
 }
 
 function checkResponse({ id, response }: Route, result: unknown): void {
