@@ -22,7 +22,10 @@ after(() => node.stop());
 const [ann, bob] = [basic("ann", "a:ä"), basic("bob", "b")];
 
 async function serve(t: TestContext, limits: Partial<Limits> = {}, ...others: Cluster[]) {
-  const passwords = new Map([["ann", "a:ä"], ["bob", "b"]]);
+  const passwords = new Map([
+    ["ann", "a:ä"],
+    ["bob", "b"],
+  ]);
   const logins: string[] = [];
   const open = new Set<Caller>();
   class Tracker {
@@ -35,11 +38,19 @@ async function serve(t: TestContext, limits: Partial<Limits> = {}, ...others: Cl
   const cluster = openCluster(node.bootstrapServers, {
     logins: ["password", "token"],
     async logIn(credentials, address) {
-      const isRight = credentials.kind === "password" && passwords.get(credentials.username) === credentials.password;
-      const name = isRight ? credentials.username : credentials.kind === "token" && credentials.token === "t" && "app";
+      const isRight =
+        credentials.kind === "password" &&
+        passwords.get(credentials.username) === credentials.password;
+      const name = isRight
+        ? credentials.username
+        : credentials.kind === "token" && credentials.token === "t" && "app";
       logins.push(`${name} ${address}`);
       if (!name) throw new ApiError(401, "wrong");
-      return { principal: `User:${name}`, options: { brokers: node.bootstrapServers }, expiresMs: Infinity };
+      return {
+        principal: `User:${name}`,
+        options: { brokers: node.bootstrapServers },
+        expiresMs: Infinity,
+      };
     },
   });
   const about = { id: "", tag: "", summary: "", method: "GET" } as const;
@@ -51,21 +62,29 @@ async function serve(t: TestContext, limits: Partial<Limits> = {}, ...others: Cl
     }),
     clusterRoute({ ...about, path: "/events", streamedResponse: [] }, ({ caller, signal }) => {
       caller.state(Tracker);
-      return eventStream((async function* () {
-        yield "open";
-        await once(signal, "abort");
-      })());
+      return eventStream(
+        (async function* () {
+          yield "open";
+          await once(signal, "abort");
+        })(),
+      );
     }),
   ];
   const api = await serveApiWith({ clusters: [cluster, ...others], routes, limits });
   t.after(() => api.close());
   const session = (method: string, headers = {}, body?: object) =>
-    send(`${api.url}/v3/session`, { method, headers: { "content-type": "application/json", ...headers } }, body && JSON.stringify(body));
+    send(
+      `${api.url}/v3/session`,
+      { method, headers: { "content-type": "application/json", ...headers } },
+      body && JSON.stringify(body),
+    );
   return {
     ...{ url: api.url, passwords, logins, open, session },
-    me: (headers = {}, localAddress = "127.0.0.1") => send(`${api.clusterUrl}/me`, { headers, localAddress }),
+    me: (headers = {}, localAddress = "127.0.0.1") =>
+      send(`${api.clusterUrl}/me`, { headers, localAddress }),
     events: (headers: Record<string, string>) => fetch(`${api.clusterUrl}/events`, { headers }),
-    signIn: (headers = {}) => session("POST", headers, { cluster: "test", username: "bob", password: "b" }),
+    signIn: (headers = {}) =>
+      session("POST", headers, { cluster: "test", username: "bob", password: "b" }),
   };
 }
 
@@ -92,7 +111,9 @@ describe("credentials", () => {
     const cookie = cookiesOf(await signIn());
     logins.length = 0;
     const beganMs = performance.now();
-    const guesses = await Promise.all(Array.from({ length: 40 }, (_, n) => me(basic("ann", `${n}`))));
+    const guesses = await Promise.all(
+      Array.from({ length: 40 }, (_, n) => me(basic("ann", `${n}`))),
+    );
     assert.ok(logins.length <= 10 * Math.ceil((performance.now() - beganMs) / 1000));
     assert.ok(guesses.some(({ status }) => status === 429));
     assert.equal((await me(cookie)).status, 200);
@@ -101,14 +122,18 @@ describe("credentials", () => {
 });
 
 describe("the pool of callers", () => {
-  it("shares a caller only between equal credentials from the same address", { skip: process.platform !== "linux" }, async (t) => {
-    const { me, logins } = await serve(t);
-    await Promise.all([me(ann), me(ann)]);
-    await me(ann);
-    await me(ann, "127.0.0.2");
-    await me(bob);
-    assert.deepEqual(logins, ["ann 127.0.0.1", "ann 127.0.0.2", "bob 127.0.0.1"]);
-  });
+  it(
+    "shares a caller only between equal credentials from the same address",
+    { skip: process.platform !== "linux" },
+    async (t) => {
+      const { me, logins } = await serve(t);
+      await Promise.all([me(ann), me(ann)]);
+      await me(ann);
+      await me(ann, "127.0.0.2");
+      await me(bob);
+      assert.deepEqual(logins, ["ann 127.0.0.1", "ann 127.0.0.2", "bob 127.0.0.1"]);
+    },
+  );
 
   it("closes an idle caller, but not one with an open stream", async (t) => {
     const { me, events, open } = await serve(t, { idleMs: 30 });
@@ -130,11 +155,16 @@ describe("the pool of callers", () => {
   });
 
   it("ends the streams and the session of a user whose password has changed", async (t) => {
-    const { me, events, signIn, session, passwords, logins, open } = await serve(t, { recheckMs: 30 });
+    const { me, events, signIn, session, passwords, logins, open } = await serve(t, {
+      recheckMs: 30,
+    });
     const cookie = cookiesOf(await signIn());
     const stream = await events(cookie);
     await me(ann);
-    await until("a check that passes", () => logins.filter((each) => each.startsWith("bob")).length > 3);
+    await until(
+      "a check that passes",
+      () => logins.filter((each) => each.startsWith("bob")).length > 3,
+    );
     passwords.clear();
     assert.match(await stream.text(), /event: error\ndata: \{"error_code":401,/);
     assert.equal((await me(ann)).status, 401);
@@ -147,18 +177,30 @@ describe("sessions", () => {
   it("signs in with a cookie, and ends open streams on signing out", async (t) => {
     const { url, me, events, signIn, session } = await serve(t);
     const [before] = (await session("GET")).body.clusters;
-    assert.deepEqual([before.is_reachable, before.is_signed_in, before.cluster_id], [true, false, null]);
+    assert.deepEqual(
+      [before.is_reachable, before.is_signed_in, before.cluster_id],
+      [true, false, null],
+    );
     const signedIn = await signIn();
     const [cluster] = signedIn.body.clusters;
-    assert.deepEqual([cluster.principal, cluster.is_gofka, cluster.can_sign_out], ["User:bob", true, true]);
+    assert.deepEqual(
+      [cluster.principal, cluster.is_gofka, cluster.can_sign_out],
+      ["User:bob", true, true],
+    );
     const attributes = "=[\\w-]{43}; Path=/; Max-Age=43200; HttpOnly; SameSite=Lax$";
-    assert.match(signedIn.headers["set-cookie"]![0]!, new RegExp(`^gofka_session_${new URL(url).port}${attributes}`));
+    assert.match(
+      signedIn.headers["set-cookie"]![0]!,
+      new RegExp(`^gofka_session_${new URL(url).port}${attributes}`),
+    );
     const cookie = cookiesOf(signedIn);
     const stream = await events(cookie);
     assert.equal((await session("DELETE", cookie)).body.clusters[0].is_signed_in, false);
     assert.match(await stream.text(), /the session has ended/);
     assert.equal((await me(cookie)).status, 401);
-    assert.match((await signIn({ "x-forwarded-proto": "https" })).headers["set-cookie"]![0]!, /; Secure$/);
+    assert.match(
+      (await signIn({ "x-forwarded-proto": "https" })).headers["set-cookie"]![0]!,
+      /; Secure$/,
+    );
   });
 
   it("rejects a wrong or incomplete sign-in without setting a cookie", async (t) => {
@@ -193,8 +235,14 @@ describe("sessions", () => {
 
   it("serves the other clusters while one hangs and one is down", async (t) => {
     const hanging = openCluster("", { name: "hanging", logIn: () => new Promise(() => {}) });
-    const down = openCluster("", { name: "down", probe: () => Promise.reject(new ApiError(503, "nothing is listening")) });
-    const { url, session } = await serve(t, {}, hanging, { ...down, logIn: () => down.probe!() as Promise<never> });
+    const down = openCluster("", {
+      name: "down",
+      probe: () => Promise.reject(new ApiError(503, "nothing is listening")),
+    });
+    const { url, session } = await serve(t, {}, hanging, {
+      ...down,
+      logIn: () => down.probe!() as Promise<never>,
+    });
     const { clusters } = (await session("GET", ann)).body;
     assert.deepEqual(
       clusters.map(({ problem }: { problem: string | null }) => problem),

@@ -35,14 +35,21 @@ async function serve(t: TestContext, options: Partial<ApiOptions> = {}) {
   const [params, response] = [{ name: Type.String() }, Type.Unknown()];
   const stream = { method: "GET", params, streamedResponse: ["text/plain"] } as const;
   const routes = [
-    route({ ...named("echo"), method: "POST", body: Type.Unknown(), response }, ({ body }) => ({ body })),
+    route({ ...named("echo"), method: "POST", body: Type.Unknown(), response }, ({ body }) => ({
+      body,
+    })),
     route({ ...named("echo"), method: "DELETE" }, () => {}),
     route({ ...named("self/{name}"), method: "GET", params, response }, (request) => ({
       self: request.baseUrl + request.raw.url!,
       name: request.params.name,
     })),
-    route({ ...named("events/{name}"), ...stream }, ({ params, signal }) => eventStream(chunks(params.name, signal))),
-    route({ ...named("file/{name}"), ...stream }, ({ params, signal }) => new StreamedResponse({}, chunks(params.name, signal))),
+    route({ ...named("events/{name}"), ...stream }, ({ params, signal }) =>
+      eventStream(chunks(params.name, signal)),
+    ),
+    route(
+      { ...named("file/{name}"), ...stream },
+      ({ params, signal }) => new StreamedResponse({}, chunks(params.name, signal)),
+    ),
   ];
   const api = await serveApiWith({ clusters: [], routes, ...options });
   t.after(() => api.close());
@@ -204,7 +211,8 @@ describe("origins and proxies", () => {
   it("takes only the names that a browser can't put in a path from a header", async (t) => {
     const { url } = await serve(t);
     const nameOf = async (segment: string, header: string) =>
-      (await send(`${url}/v3/self/${segment}`, { headers: { "gofka-path-parameters": header } })).body.name;
+      (await send(`${url}/v3/self/${segment}`, { headers: { "gofka-path-parameters": header } }))
+        .body.name;
     assert.equal(await nameOf("-", "name=.."), "..");
     assert.equal(await nameOf("-", "name=orders"), "-");
     assert.equal(await nameOf("orders", "name=.."), "orders");
@@ -223,7 +231,10 @@ it("serves the console's files below the base path", async (t) => {
     const { text: page, headers } = await send(`${url}/kafka/console${path}`);
     assert.equal(page, '<base href="/kafka/console/">');
     assert.equal(headers["cache-control"], "no-cache");
-    assert.match(String(headers["content-security-policy"]), /script-src 'self'; style-src 'self';/);
+    assert.match(
+      String(headers["content-security-policy"]),
+      /script-src 'self'; style-src 'self';/,
+    );
   }
   const asset = (encodings: string) =>
     send(`${url}/console/assets/main-AB12CD34.js`, { headers: { "accept-encoding": encodings } });

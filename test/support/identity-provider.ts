@@ -43,9 +43,14 @@ export class IdentityProvider {
       const code = randomUUID();
       this.#codes.set(code, query);
       const answer = new URLSearchParams({ code, state: query.get("state")! });
-      return void response.writeHead(302, { location: `${query.get("redirect_uri")}?${answer}` }).end();
+      return void response
+        .writeHead(302, { location: `${query.get("redirect_uri")}?${answer}` })
+        .end();
     }
-    const body = pathname === "/token" ? this.#tokens(new URLSearchParams(await text(request))) : this.#metadata();
+    const body =
+      pathname === "/token"
+        ? this.#tokens(new URLSearchParams(await text(request)))
+        : this.#metadata();
     response.writeHead("error" in body ? 400 : 200, { "content-type": "application/json" });
     response.end(JSON.stringify(body));
   }
@@ -62,8 +67,12 @@ export class IdentityProvider {
   #tokens(form: URLSearchParams): object {
     const asked = this.#codes.get(form.get("code") ?? "");
     this.#codes.delete(form.get("code") ?? "");
-    const challenge = createHash("sha256").update(form.get("code_verifier") ?? "").digest("base64url");
-    const isRedeemed = asked?.get("code_challenge") === challenge && asked.get("redirect_uri") === form.get("redirect_uri");
+    const challenge = createHash("sha256")
+      .update(form.get("code_verifier") ?? "")
+      .digest("base64url");
+    const isRedeemed =
+      asked?.get("code_challenge") === challenge &&
+      asked.get("redirect_uri") === form.get("redirect_uri");
     const isRefreshed = this.refreshTokens.delete(form.get("refresh_token") ?? "");
     if (form.get("client_secret") !== CLIENT.secret) return { error: "invalid_client" };
     if (!isRedeemed && !isRefreshed) return { error: "invalid_grant" };

@@ -1,6 +1,6 @@
 // The clusters that the server offers, and the user's login on each.
 
-import { computed, signal } from "@preact/signals";
+import { computed, effect, signal } from "@preact/signals";
 import { clusterName, moment } from "../address/location.ts";
 import type { ApiFailure } from "./client.ts";
 import { apiEvents, asFailure, call } from "./client.ts";
@@ -35,6 +35,12 @@ function lastKnown(next: SessionCluster): SessionCluster {
   const shown = currentCluster.peek();
   return !next.is_reachable && shown?.name === next.name && shown.is_signed_in ? shown : next;
 }
+
+/** Names of the clusters that the user has been signed in to since the page loaded. */
+export const wasSignedIn = new Set<string>();
+effect(() => {
+  if (currentCluster.value?.is_signed_in) wasSignedIn.add(currentCluster.value.name);
+});
 
 let timer: number | undefined;
 let isLoading = false;

@@ -53,7 +53,7 @@ async function askAny<Q extends Shape, R extends Shape>(
       for (const client of clients) {
         client.callAny(api, body, (outcome) => {
           if (outcome.ok) return resolve(outcome.value);
-          const { message } = connectFailure(addresses, outcome, settings);
+          const { message } = connectFailure(addresses, client.lastFault ?? outcome, settings);
           if (--left === 0) reject(new ApiError(503, inOptions(message), 50003));
         });
       }

@@ -65,7 +65,9 @@ export class OpenIdClient implements OpenIdProvider {
     } catch (error) {
       const { error: code, cause } = error as { error?: string; cause?: unknown };
       const reason = code ?? (cause instanceof Error ? errorText(cause) : undefined);
-      warn(`OpenID Connect with ${issuer.href}: ${errorText(error)}${reason ? ` (${reason})` : ""}`);
+      warn(
+        `OpenID Connect with ${issuer.href}: ${errorText(error)}${reason ? ` (${reason})` : ""}`,
+      );
       throw error;
     }
   }
@@ -113,6 +115,7 @@ class RefreshedToken {
     if (error instanceof client.ResponseBodyError) {
       throw unauthorized("the identity provider has ended the session; sign in again");
     }
-    if (wallMs() >= this.#expiresMs) throw new ApiError(503, "the identity provider isn't responding");
+    if (wallMs() >= this.#expiresMs)
+      throw new ApiError(503, "the identity provider isn't responding");
   }
 }

@@ -48,7 +48,12 @@ export class RemoteCluster implements Cluster {
     this.connectUrl = settings.connectUrl;
     this.#settings = settings;
     const { sasl, ssl = false, ...rest } = settings.options;
-    const { cert, key: _key, passphrase: _passphrase, ...trust } = typeof ssl === "object" ? ssl : {};
+    const {
+      cert,
+      key: _key,
+      passphrase: _passphrase,
+      ...trust
+    } = typeof ssl === "object" ? ssl : {};
     this.#visitor = { ...rest, ssl: ssl !== false && trust };
     if (cert !== undefined) this.ownLogin = "client certificate";
     else if (sasl !== undefined) this.ownLogin = "login";

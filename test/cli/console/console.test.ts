@@ -21,9 +21,13 @@ async function serve(t: TestContext, line: string, set = {}) {
   const running = await runConsole(line, set);
   t.after(async () => {
     await running.stop();
-    assert.deepEqual(running.said.filter((text) => text.includes("internal error")), []);
+    assert.deepEqual(
+      running.said.filter((text) => text.includes("internal error")),
+      [],
+    );
   });
-  const clusters = async (headers = {}) => (await send(`${running.url}/v3/session`, { headers })).body.clusters;
+  const clusters = async (headers = {}) =>
+    (await send(`${running.url}/v3/session`, { headers })).body.clusters;
   /** Returns the names of the first cluster's topics, or the status of the failure. */
   const topics = async (headers = {}) => {
     const [{ name }] = await clusters();
@@ -42,18 +46,29 @@ describe("logins", () => {
     assert.deepEqual(await topics(basic("admin", "admin-secret")), ["orders"]);
     assert.deepEqual(await topics(basic("carol", "carol-secret")), []);
     assert.deepEqual(await topics(bearer(provider.issuer.token({ sub: "admin" }))), ["orders"]);
-    const wrong = [{}, basic("admin", "carol-secret"), bearer("a.b.c"), bearer(provider.issuer.token({ exp: 1 }))];
+    const wrong = [
+      {},
+      basic("admin", "carol-secret"),
+      bearer("a.b.c"),
+      bearer(provider.issuer.token({ exp: 1 })),
+    ];
     for (const headers of wrong) assert.equal(await topics(headers), 401);
   });
 
   it("uses its own login only for the holder of the printed address", async (t) => {
-    const { url, clusters, topics, startLink, greeting } = await serve(t, `-b ${brokers} ${guarded.asAdmin}`);
+    const { url, clusters, topics, startLink, greeting } = await serve(
+      t,
+      `-b ${brokers} ${guarded.asAdmin}`,
+    );
     assert.doesNotMatch(greeting, /admin-secret/);
     assert.match((await clusters())[0].notice, /only for the person who started it/);
     assert.equal(await topics(), 401);
     assert.deepEqual(await topics(basic("carol", "carol-secret")), []);
     const guessed = await send(`${url}/login?token=guess`);
-    assert.deepEqual([guessed.headers.location, cookiesOf(guessed).cookie], ["/console/#sign-in-failed=link", ""]);
+    assert.deepEqual(
+      [guessed.headers.location, cookiesOf(guessed).cookie],
+      ["/console/#sign-in-failed=link", ""],
+    );
     const opened = await send(startLink!);
     assert.equal(opened.headers.location, "/console/");
     assert.deepEqual(await topics(cookiesOf(opened)), ["orders"]);
@@ -68,12 +83,19 @@ describe("logins", () => {
       ...{ "ssl.keystore.type": "PEM", "ssl.keystore.location": own },
       ...{ "ssl.truststore.type": "PEM", "ssl.truststore.location": authority.file },
     });
-    const config = { listeners: "SSL://127.0.0.1:0", "ssl.client.auth": "required", ...stores(server) };
+    const config = {
+      listeners: "SSL://127.0.0.1:0",
+      "ssl.client.auth": "required",
+      ...stores(server),
+    };
     await using node = await Gofka.start({ config, logLevel: "silent" });
     const file = join(directory, "client.properties");
     const properties = Object.entries({ "security.protocol": "SSL", ...stores(client) });
     writeFileSync(file, properties.map((pair) => pair.join("=")).join("\n"));
-    const { url, startLink } = await serve(t, `-b ${node.bootstrapServers} --command-config ${file} --tls-cert ${server}`);
+    const { url, startLink } = await serve(
+      t,
+      `-b ${node.bootstrapServers} --command-config ${file} --tls-cert ${server}`,
+    );
     const ca = readFileSync(authority.file);
     const opened = await send(startLink!, { ca });
     assert.match(opened.headers["set-cookie"]![0]!, /; Secure$/);
@@ -95,11 +117,17 @@ describe("OpenID Connect", () => {
   }
 
   it("signs in, returns to the page, and passes the access token to the cluster", async (t) => {
-    const { url, clusters, topics } = await serve(t, `-b ${brokers} ${guarded.withOpenId} --base-path kafka/`);
+    const { url, clusters, topics } = await serve(
+      t,
+      `-b ${brokers} ${guarded.withOpenId} --base-path kafka/`,
+    );
     const { location, cookie } = await signIn(url, "a/topics?search=%26");
     assert.equal(location, "/kafka/console/a/topics?search=%26");
     const [{ principal, logins }] = await clusters(cookie);
-    assert.deepEqual([principal, logins.at(-1), await topics(cookie)], ["User:alice", "openid", []]);
+    assert.deepEqual(
+      [principal, logins.at(-1), await topics(cookie)],
+      ["User:alice", "openid", []],
+    );
     assert.equal((await signIn(url, "../..//other.example")).location, "/kafka/console/");
   });
 
@@ -139,7 +167,10 @@ describe("serving", () => {
     const gone = await Gofka.start();
     await gone.stop();
     const set = { XDG_CONFIG_HOME: scratchDirectory(t) };
-    await gofka(`profile create late -b ${gone.bootstrapServers} --read-only --connect http://127.0.0.1:1`, { set });
+    await gofka(
+      `profile create late -b ${gone.bootstrapServers} --read-only --connect http://127.0.0.1:1`,
+      { set },
+    );
     await gofka(`profile create guarded -b ${brokers}`, { set });
     const { url, clusters, topics, said } = await serve(t, "--profile late --profile guarded", set);
     const [late, other] = await clusters();

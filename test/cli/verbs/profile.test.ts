@@ -28,7 +28,9 @@ async function withProfile(t: TestContext) {
   const run = (line: string, setup: TerminalSetup = {}) =>
     gofka(line, { ...setup, set: { XDG_CONFIG_HOME: home, ...setup.set } });
   const login = "--user ann --mechanism PLAIN --password-file -";
-  const created = await run(`profile create work -b ${node.bootstrapServers} ${login}`, { stdin: `${password}\n` });
+  const created = await run(`profile create work -b ${node.bootstrapServers} ${login}`, {
+    stdin: `${password}\n`,
+  });
   assert.equal(created.code, 0, created.err);
   const folder = join(home, "gofka", "profiles");
   return { run, home, folder, file: join(folder, "work.properties") };
@@ -45,11 +47,20 @@ it("stores a profile that only its user can read, and that --command-config acce
 
 it("never prints a secret", async (t) => {
   const { run } = await withProfile(t);
-  await run("profile set work --connect http://u:s3@connect:8083/?key=s3 --set ssl.key.password=s3");
+  await run(
+    "profile set work --connect http://u:s3@connect:8083/?key=s3 --set ssl.key.password=s3",
+  );
   await run("profile set work --schema-registry http://registry --set basic.auth.user.info=u:s3");
   const shown = JSON.parse((await run("profile show work --format json")).out);
-  assert.deepEqual([shown.user, shown.login, shown.connect, shown.schemaRegistry], ["ann", "PLAIN", "http://connect:8083", "http://registry"]);
-  for (const line of ["profile list --format wide", "profile show work", "profile set work --connect u:s3@a"]) {
+  assert.deepEqual(
+    [shown.user, shown.login, shown.connect, shown.schemaRegistry],
+    ["ann", "PLAIN", "http://connect:8083", "http://registry"],
+  );
+  for (const line of [
+    "profile list --format wide",
+    "profile show work",
+    "profile set work --connect u:s3@a",
+  ]) {
     const { out, err } = await run(line);
     assert.doesNotMatch((out + err).replace(/\S+\.properties/, ""), /s3/);
   }
@@ -74,7 +85,11 @@ it("prefers options to variables, and variables to the current profile", async (
     ["--profile work --command-config a", {}, 2],
   ] as const;
   for (const [options, set, code] of cases) {
-    assert.equal((await run(`topics list ${options}`, { set })).code, code, options + JSON.stringify(set));
+    assert.equal(
+      (await run(`topics list ${options}`, { set })).code,
+      code,
+      options + JSON.stringify(set),
+    );
   }
   await run("profile set work --read-only", { set: elsewhere });
   assert.equal((await run("topics list")).code, 0);
@@ -84,7 +99,12 @@ it("rejects changes through a read-only profile, but allows previews", async (t)
   const { run } = await withProfile(t);
   await run("profile set work --read-only");
   await run("profile use work");
-  for (const line of ["topics create a", "produce a", "consume a --group g", "cluster features --set a=1"]) {
+  for (const line of [
+    "topics create a",
+    "produce a",
+    "consume a --group g",
+    "cluster features --set a=1",
+  ]) {
     const err = 'gofka: profile "work" is read-only; nothing was changed\n';
     assert.deepEqual(await run(line), { code: 2, out: "", err });
   }

@@ -80,7 +80,10 @@ function lineOf(key: string, value: string | undefined): readonly string[] {
 function copiedFrom(source: string | undefined): Properties {
   const entries = Object.entries(source === undefined ? {} : readProperties(source));
   return Object.fromEntries(
-    entries.map(([key, value]) => [key, value && key.endsWith(".location") ? resolve(value) : value]),
+    entries.map(([key, value]) => [
+      key,
+      value && key.endsWith(".location") ? resolve(value) : value,
+    ]),
   );
 }
 
@@ -115,7 +118,9 @@ async function securityIn(
   if (user === undefined && !addsTls) return {};
   const old = (before["security.protocol"] ?? "").trim().toUpperCase();
   const login = user !== undefined || old.startsWith("SASL_") ? "SASL_" : "";
-  const protocol = { "security.protocol": login + (addsTls || old.endsWith("SSL") ? "SSL" : "PLAINTEXT") };
+  const protocol = {
+    "security.protocol": login + (addsTls || old.endsWith("SSL") ? "SSL" : "PLAINTEXT"),
+  };
   if (user === undefined) return protocol;
   const kept = /^(?:PLAIN|SCRAM-SHA-256)$/.exec(before["sasl.mechanism"]?.trim() ?? "")?.[0];
   const mechanism = args.text("--mechanism") ?? kept ?? "SCRAM-SHA-512";

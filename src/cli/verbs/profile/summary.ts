@@ -18,10 +18,12 @@ export const summaryFields = {
 } as const satisfies Fields;
 
 export function summaryOf(folder: ProfileFolder, name: string): RowOf<typeof summaryFields> {
-  const { properties, brokers, file, isReadOnly, schemaRegistryUrl, connectUrl } = folder.read(name);
+  const { properties, brokers, file, isReadOnly, schemaRegistryUrl, connectUrl } =
+    folder.read(name);
   const protocol = (properties["security.protocol"] ?? "").trim().toUpperCase();
   const tls = protocol.endsWith("SSL");
-  const hasCertificate = tls && Object.keys(properties).some((key) => /^ssl\.keystore\.(?:location|key)$/.test(key));
+  const hasCertificate =
+    tls && Object.keys(properties).some((key) => /^ssl\.keystore\.(?:location|key)$/.test(key));
   const mechanism = protocol.startsWith("SASL_") ? properties["sasl.mechanism"]?.trim() : undefined;
   const jaas = mechanism && parseJaas(properties["sasl.jaas.config"] ?? "");
   return {
