@@ -24,6 +24,7 @@ export function oneOf<const Word extends string>(words: readonly Word[], descrip
 export function strict<Properties extends TProperties>(
   properties: Properties,
   title?: string,
+  example?: object,
 ): TObject<Properties> {
-  return Type.Object(properties, { additionalProperties: false, ...(title && { title }) });
+  return Type.Object(properties, { additionalProperties: false, ...(title && { title }), ...(example && { examples: [example] }) });
 }

@@ -34,8 +34,9 @@ const TOPICS_PER_REQUEST = 200;
 const AlterConfigsRequest = strict(
   { data: ConfigChanges, validate_only: Type.Optional(Type.Boolean()) },
   "AlterConfigsRequest",
+  { data: [{ name: "compression.type", value: "zstd" }], validate_only: true },
 );
-const UpdateConfigRequest = strict({ value: ConfigValue }, "UpdateConfigRequest");
+const UpdateConfigRequest = strict({ value: ConfigValue }, "UpdateConfigRequest", { value: "VALUE" });
 
 /** The five routes for one kind of owner. */
 type Family = {

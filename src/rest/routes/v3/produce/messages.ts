@@ -42,7 +42,10 @@ export const recordFields = {
   timestamp: optional(Type.String({ format: "date-time" })),
 };
 
-export const ProduceRequest = strict(recordFields, "ProduceRequest");
+export const ProduceRequest = strict(recordFields, "ProduceRequest", {
+ key: { type: "STRING", data: "ann" },
+ value: { type: "JSON", data: { total: 12.5 } },
+});
 
 export const WrittenData = Type.Object(
   {

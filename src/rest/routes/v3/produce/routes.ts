@@ -43,6 +43,7 @@ const ProduceBatchRequest = strict(
     }),
   },
   "ProduceBatchRequest",
+  { entries: [{ id: "1", value: { type: "JSON", data: { total: 12.5 } } }] },
 );
 
 const ProduceBatchResponse = Type.Object(

@@ -40,6 +40,7 @@ const ProduceV2Request = strict(
     value_schema_id: Unused,
   },
   "ProduceV2Request",
+  { records: [{ key: "ann", value: { total: 12.5 } }] },
 );
 
 const ProduceV2Response = Type.Object(
