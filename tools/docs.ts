@@ -14,6 +14,7 @@ import { apis } from "../protocol/src/kafka/api-keys.ts";
 import { mermaid } from "../test/tidy/graph.ts";
 import { layers } from "../test/tidy/layers.ts";
 import { readTree } from "../test/tidy/tree.ts";
+import { routes } from "../src/rest/routes/index.ts";
 import { needsOf } from "./access-table.ts";
 import { apiTypes } from "./api-types.ts";
 import { commandReference } from "./command-reference.ts";
@@ -122,6 +123,17 @@ const spanTable = (): string =>
     Object.values(attributes).map(([name, what]) => [`\`${name}\``, what]),
   );
 
+function routeTables(): string {
+  const sections = [...Map.groupBy(routes, ({ tag }) => tag)].map(([tag, tagged]) => {
+    const rows = tagged.map(({ method, path, summary }) => [
+      `\`${method} ${path.replace("/v3/clusters/{cluster_id}/", "…/")}\``,
+      summary,
+    ]);
+    return `### ${tag}\n\n${table(["route", "action"], rows)}`;
+  });
+  return sections.join("\n\n");
+}
+
 const parts: Readonly<Record<string, Readonly<Record<string, () => string>>>> = {
   "docs/AUTHORIZATION.md": { needs: needsTable },
   "docs/COMMAND-LINE.md": commandReference,
@@ -134,6 +146,7 @@ const parts: Readonly<Record<string, Readonly<Record<string, () => string>>>> = 
     "span-attributes": spanTable,
   },
   "docs/METRICS.md": metricsPage,
+  "docs/REST-API.md": { routes: routeTables },
   "docs/RELIABILITY.md": { "cluster-bugs": clusterBugTable, "planted-bugs": plantedBugTable },
   "docs/ARCHITECTURE.md": {
     layers: layerTable,

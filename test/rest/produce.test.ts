@@ -3,7 +3,8 @@
 import assert from "node:assert/strict";
 import { once } from "node:events";
 import type { IncomingMessage } from "node:http";
-import { request } from "node:http";
+import { createServer, request } from "node:http";
+import type { AddressInfo } from "node:net";
 import { createInterface } from "node:readline";
 import { Readable } from "node:stream";
 import { text as textOf } from "node:stream/consumers";
@@ -12,7 +13,7 @@ import type { ReceivedMessage } from "../../clients/node/src/index.ts";
 import { Backlog } from "../../src/rest/routes/v3/produce/backlog.ts";
 import { Pipeline } from "../../src/rest/routes/v3/produce/pipeline.ts";
 import { Upload } from "../../src/rest/routes/v3/produce/upload.ts";
-import { serveNode } from "./served-api.ts";
+import { openCluster, serveApi, serveNode } from "./served-api.ts";
 
 const api = await serveNode({ config: { "group.initial.rebalance.delay.ms": 0 } });
 const admin = api.kafka.admin();
@@ -173,6 +174,22 @@ test("writes a batch, and reports successes and failures by id", async () => {
   assert.deepEqual([status, body.successes[0].id, body.failures[0].id, body.failures[0].error_code], [207, "b", "a", 400]);
   assert.equal((await post(url, '{"entries":[{"id":"a"},{"id":"a"}]}')).status, 400);
   assert.deepEqual(await valuesIn("batch"), ["1.10"]);
+});
+
+test("encodes with a registered schema", async (t) => {
+  const registry = createServer(({ url }, response) => {
+    response.statusCode = /^\/(?:subjects\/avro-value\/|schemas\/ids\/7)/.test(url!) ? 200 : 404;
+    response.end(JSON.stringify({ id: 7, version: 3, schema: '"long"' }));
+  }).listen(0, "127.0.0.1");
+  await once(registry, "listening");
+  const schemaRegistryUrl = `http://127.0.0.1:${(registry.address() as AddressInfo).port}`;
+  const other = await serveApi(openCluster(api.node.bootstrapServers, { schemaRegistryUrl }));
+  t.after(() => other.close().finally(() => registry.close().closeAllConnections()));
+  const values = [{ data: 1 }, { data: "a" }, { type: "PROTOBUF", data: 1 }, { schema: '"long"', data: 1 }, { schema_id: 7, data: 2 }];
+  const { lines } = await post(`${other.clusterUrl}/topics/avro/records`, values.map((value) => JSON.stringify({ value })).join(""));
+  assert.deepEqual(lines.map((line) => line.error_code), [200, 400, 400, 400, 200]);
+  assert.deepEqual(lines[0].value, { type: "AVRO", size: 6, subject: "avro-value", schema_id: 7, schema_version: 3 });
+  assert.deepEqual(await valuesIn("avro"), ["\0\0\0\0\x07\x02", "\0\0\0\0\x07\x04"]);
 });
 
 describe("v2", () => {

@@ -125,7 +125,7 @@ export function ApiScreen() {
   const [tag, setTag] = useParameter("area");
   const all = useMemo(() => api && operationsIn(api), [api]);
   const rows = useMemo(() => all?.filter(({ tags }) => tag === "" || tags[0] === tag), [all, tag]);
-  const areas = (api?.tags ?? []).map(({ name }) => [name, name]);
+  const areas = (api?.tags ?? []).map(({ name }) => name);
   const find = (id: string) => all?.find(({ operationId }) => operationId === id);
   const save = (): void => download("openapi.json", [JSON.stringify(api, null, 2)]);
   return (
@@ -145,7 +145,7 @@ export function ApiScreen() {
         {...{ rows, query, columns }}
         rowKey={({ operationId }) => operationId}
         text={({ method, path, summary, operationId, tags }) => `${method} ${path} ${summary} ${operationId} ${tags[0]}`}
-        actions={<SelectField label="Area" hidesLabel value={tag} onChange={setTag} options={Object.fromEntries([["", "All areas"], ...areas])} />}
+        actions={<SelectField label="Area" hidesLabel value={tag} onChange={setTag} options={[["", "All areas"], ...areas]} />}
         empty={<Empty title="No routes in this area" action={<Button onClick={() => setTag("")}>Show all areas</Button>} />}
         detailTitle={(id) => find(id)?.summary}
         detailOfKey={(id) => find(id) && <Details key={id} api={api!} operation={find(id)!} />}

@@ -7,6 +7,7 @@ import { wallMs } from "../../../../../protocol/src/base/timers.ts";
 import { compact, fieldOf } from "../../../../records/json-text.ts";
 import type { Cluster } from "../../../cluster.ts";
 import { ApiError } from "../../../errors.ts";
+import { encodeWithSchema } from "../../records/registry.ts";
 import { Name, Natural, nullable, oneOf, strict } from "../../../schemas.ts";
 
 const optional = <T extends Type.TSchema>(schema: T) => Type.Optional(nullable(schema));
@@ -94,14 +95,25 @@ async function withSchema(
   given: ProduceData,
   textOf: () => string,
 ): Promise<Encoded> {
-  if (given.data === undefined || given.data === null) return { bytes: null };
+  const { data = null, subject = null, schema_id: id = null, subject_name_strategy: strategy } = given;
+  if (data === null) return { bytes: null };
   if (cluster.schemaRegistryUrl === null) {
-    throw new ApiError(
-      400,
-      `${field}.type must be BINARY, JSON or STRING, because no schema registry is configured`,
-    );
+    throw new ApiError(400, `${field}.type must be BINARY, JSON or STRING, because no schema registry is configured`);
   }
-  throw new ApiError(400, `${topic} ${textOf().length}: schemas aren't supported`);
+  // Registering would use the server's login at the registry, not the caller's.
+  if (typeof given.schema === "string") {
+    throw new ApiError(400, `${field}.schema isn't supported; register the schema, then pass its schema_id`);
+  }
+  if ((strategy ?? "TOPIC_NAME") !== "TOPIC_NAME" && subject === null && id === null) {
+    throw new ApiError(400, `${field} needs a subject or a schema_id with ${strategy}`);
+  }
+  const choice = { id: id ?? undefined, subject: subject ?? `${topic}-${field}`, version: given.schema_version ?? undefined };
+  const { bytes, type, ...used } = await encodeWithSchema(cluster, choice, textOf());
+  if ((given.type ?? type) !== type) {
+    throw new ApiError(400, `${field}.type is ${given.type}, but schema ${used.id} is ${type}`);
+  }
+  const schema = { subject: used.subject, schema_id: used.id, schema_version: used.version };
+  return { bytes, written: { type, size: bytes.length, ...schema } };
 }
 
 async function encode(

@@ -2,10 +2,10 @@
 
 import { elementsOf } from "../../../../records/json-elements.ts";
 import { ApiError } from "../../../errors.ts";
+import { failureOf } from "../../records/failures.ts";
 import type { Backlog } from "./backlog.ts";
 import type { Upload } from "./upload.ts";
 import { emptyBody } from "./upload.ts";
-import { failureOf } from "./writer.ts";
 
 /** Size of the unacknowledged records of one request. The upload pauses above it. */
 const WINDOW_BYTES = 8 * 1024 * 1024;
@@ -13,16 +13,16 @@ const WINDOW_BYTES = 8 * 1024 * 1024;
 const RECORD_BYTES = 1_000;
 
 /** Resolves once the producer has the record, so the next one can follow it. */
-export type Submit<Result> = (
+type Submit = (
   bytes: Uint8Array,
-) => Promise<{ readonly result: Promise<Result | ApiError> }>;
+) => Promise<{ readonly result: Promise<object> }>;
 
 function lineOf(result: object): string {
   return `${JSON.stringify(result instanceof ApiError ? result.body : result)}\r\n`;
 }
 
 export class Pipeline {
-  readonly #submit: Submit<object>;
+  readonly #submit: Submit;
   readonly #backlog: Backlog;
   /** Groups of records that may be unacknowledged, oldest first. */
   readonly #window: { readonly bytes: number; readonly reported: Promise<void> }[] = [];
@@ -31,7 +31,7 @@ export class Pipeline {
   #reported = Promise.resolve();
   #count = 0;
 
-  constructor(submit: Submit<object>, backlog: Backlog) {
+  constructor(submit: Submit, backlog: Backlog) {
     this.#submit = submit;
     this.#backlog = backlog;
   }

@@ -8,11 +8,12 @@ import type { ClusterRequest } from "../../../route.ts";
 import { clusterRoute, StreamedResponse } from "../../../route.ts";
 import { strict, TopicName } from "../../../schemas.ts";
 import { validate } from "../../../validation.ts";
+import { failureOf } from "../../records/failures.ts";
 import { Backlog } from "./backlog.ts";
 import { outgoingOf, ProduceRequest, recordFields, WrittenData } from "./messages.ts";
 import { Pipeline } from "./pipeline.ts";
 import { parseJson, Upload } from "./upload.ts";
-import { failureOf, writerTo } from "./writer.ts";
+import { writerTo } from "./writer.ts";
 
 const Written = Type.Object({
   cluster_id: Type.String(),

@@ -8,7 +8,7 @@ import type {
 import type { Caller } from "../../../caller.ts";
 import { Catalog } from "../../../catalog/catalog.ts";
 import type { ApiError } from "../../../errors.ts";
-import { apiErrorOf } from "../../../errors.ts";
+import { failureOf } from "../../records/failures.ts";
 
 /** Holds the largest request, even while the topic is being looked up. */
 const BUFFER_BYTES = 48 * 1024 * 1024;
@@ -26,14 +26,10 @@ class SharedProducer {
   }
 }
 
-/** Returns an error as a value, because each record has its own. Throws if it's a bug. */
-export function failureOf(error: unknown): ApiError {
-  const failure = apiErrorOf(error);
-  if (failure === undefined) throw error;
-  return failure;
-}
-
-/** As with Confluent, brokers create a missing topic if `auto.create.topics.enable` is set. */
+/**
+ * Returns errors as values, because each record has its own. As with Confluent, brokers create a
+ * missing topic if `auto.create.topics.enable` is set.
+ */
 export function writerTo(
   caller: Caller,
   topic: string,
