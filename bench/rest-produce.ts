@@ -11,7 +11,12 @@ import { text } from "node:stream/consumers";
 import { Gofka } from "../src/library/index.ts";
 
 const PER_REQUEST = 500;
-const DATA = JSON.stringify({ id: 4711, customer: "de-1234", total: 129.95, note: "x".repeat(100) });
+const DATA = JSON.stringify({
+  id: 4711,
+  customer: "de-1234",
+  total: 129.95,
+  note: "x".repeat(100),
+});
 const FIELDS = `"key":{"type":"STRING","data":"de-1234"},"value":{"type":"JSON","data":${DATA}}`;
 
 const records = Number(process.argv[2] ?? 200_000);
@@ -20,7 +25,10 @@ const V3_PATH = "/v3/clusters/gofka/topics/bench/records";
 
 /** Returns the number of records that were written. */
 async function post(path: string, type: string, body: string): Promise<number> {
-  const upload = request(new URL(path, node.consoleUrl!), { method: "POST", headers: { "content-type": type } });
+  const upload = request(new URL(path, node.consoleUrl!), {
+    method: "POST",
+    headers: { "content-type": type },
+  });
   const [response] = (await once(upload.end(body), "response")) as [IncomingMessage];
   return (await text(response)).match(/"offset":\d/g)?.length ?? 0;
 }
@@ -36,7 +44,8 @@ async function measure(name: string, requests: number, send: () => Promise<numbe
   console.log(`${name}: ${written} records, ${rate} records/s, ${cpu} µs of CPU per record`);
 }
 
-const listOf = (item: (at: number) => string): string => Array.from({ length: PER_REQUEST }, (_, at) => item(at)).join(",");
+const listOf = (item: (at: number) => string): string =>
+  Array.from({ length: PER_REQUEST }, (_, at) => item(at)).join(",");
 const stream = `{${FIELDS}}\n`.repeat(records);
 const batch = `{"entries":[${listOf((at) => `{"id":"${at}",${FIELDS}}`)}]}`;
 const v2 = `{"records":[${listOf(() => `{"key":"de-1234","value":${DATA}}`)}]}`;
@@ -44,7 +53,9 @@ const json = "application/json";
 
 await post(V3_PATH, json, `{${FIELDS}}`.repeat(5_000));
 await measure("one stream", 1, () => post(V3_PATH, json, stream));
-await measure(`batches of ${PER_REQUEST}`, Math.ceil(records / PER_REQUEST), () => post(`${V3_PATH}:batch`, json, batch));
+await measure(`batches of ${PER_REQUEST}`, Math.ceil(records / PER_REQUEST), () =>
+  post(`${V3_PATH}:batch`, json, batch),
+);
 await measure(`v2, ${PER_REQUEST} per request`, Math.ceil(records / PER_REQUEST), () =>
   post("/topics/bench", "application/vnd.kafka.json.v2+json", v2),
 );

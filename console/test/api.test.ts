@@ -41,7 +41,9 @@ describe("the API screen", needsChromium, () => {
     assert.equal(await page.getByRole("row", { name: /List clusters/ }).count(), 0);
     await page.getByRole("button", { name: "Copy the command" }).click();
     const line = await page.evaluate<string>("navigator.clipboard.readText()");
-    const { stdout } = await promisify(execFile)("sh", ["-c", line], { env: { PATH: process.env.PATH } });
+    const { stdout } = await promisify(execFile)("sh", ["-c", line], {
+      env: { PATH: process.env.PATH },
+    });
     assert.match(stdout, /^\{"error_code":200,.*"topic_name":"TOPIC_NAME"/);
   });
 });

@@ -26,5 +26,9 @@ export function strict<Properties extends TProperties>(
   title?: string,
   example?: object,
 ): TObject<Properties> {
-  return Type.Object(properties, { additionalProperties: false, ...(title && { title }), ...(example && { examples: [example] }) });
+  return Type.Object(properties, {
+    additionalProperties: false,
+    ...(title && { title }),
+    ...(example && { examples: [example] }),
+  });
 }

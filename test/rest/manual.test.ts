@@ -19,7 +19,9 @@ test("the manual's examples print what it shows", async () => {
   assert.ok(scripts.length > 0);
   for (const script of scripts) {
     const { stdout } = await promisify(execFile)("sh", ["-ec", script], { env });
-    const lines = [...script.matchAll(/^# (.*)$/gm)].map(([, line]) => escaped(line!).replaceAll("…", ".*"));
+    const lines = [...script.matchAll(/^# (.*)$/gm)].map(([, line]) =>
+      escaped(line!).replaceAll("…", ".*"),
+    );
     assert.match(stdout.trim(), new RegExp(`^${lines.join("\r\n")}$`), script + stdout);
   }
 });

@@ -21,7 +21,11 @@ after(() => admin.disconnect().finally(() => api.close()));
 
 const json = { "content-type": "application/json" };
 const recordsUrl = (topic: string) => `${api.clusterUrl}/topics/${topic}/records`;
-const linesIn = (text: string) => text.trim().split("\n").map((line) => JSON.parse(line));
+const linesIn = (text: string) =>
+  text
+    .trim()
+    .split("\n")
+    .map((line) => JSON.parse(line));
 const valued = (data: string, type = "JSON") => `{"value":{"type":"${type}","data":${data}}}`;
 const endOf = async (topic: string) => (await admin.fetchTopicOffsets(topic))[0]!.high;
 
@@ -41,12 +45,15 @@ async function stored(topic: string): Promise<ReceivedMessage[]> {
   await using consumer = api.kafka.consumer({ groupId: topic });
   await consumer.subscribe({ topics: [topic], fromBeginning: true });
   await new Promise((resolve) => {
-    void consumer.run({ eachMessage: async ({ message }) => void (messages.push(message) === count && resolve(0)) });
+    void consumer.run({
+      eachMessage: async ({ message }) => void (messages.push(message) === count && resolve(0)),
+    });
   });
   return messages;
 }
 
-const valuesIn = async (topic: string) => (await stored(topic)).map(({ value }) => value?.toString() ?? null);
+const valuesIn = async (topic: string) =>
+  (await stored(topic)).map(({ value }) => value?.toString() ?? null);
 
 describe("a stream of records", () => {
   test("writes the key, headers, partition and timestamp", async () => {
@@ -54,7 +61,11 @@ describe("a stream of records", () => {
     const timestamp = "2021-02-05T19:14:42.000Z";
     const { body } = await api.call("POST", "/topics/full/records", {
       partition_id: 0,
-      headers: [{ name: "a", value: "MQ==" }, { name: "a", value: "Mg==" }, { name: "b", value: null }],
+      headers: [
+        { name: "a", value: "MQ==" },
+        { name: "a", value: "Mg==" },
+        { name: "b", value: null },
+      ],
       key: { type: "BINARY", data: "/wA=" },
       value: { type: "STRING", data: "é" },
       timestamp,
@@ -70,7 +81,10 @@ describe("a stream of records", () => {
       value: { type: "STRING", size: 2 },
     });
     const [message] = await stored("full");
-    assert.deepEqual([message!.key, Number(message!.timestamp)], [Buffer.of(255, 0), Date.parse(timestamp)]);
+    assert.deepEqual(
+      [message!.key, Number(message!.timestamp)],
+      [Buffer.of(255, 0), Date.parse(timestamp)],
+    );
     assert.deepEqual([String(message!.headers["a"]), message!.headers["b"]], ["1,2", null]);
   });
 
@@ -78,7 +92,11 @@ describe("a stream of records", () => {
     const deep = "[".repeat(10_000) + "]".repeat(10_000);
     const data = ['{ "b": 9007199254740993, "1": [1.10, "a \\" ,:}"] }', deep, "null"];
     await post(recordsUrl("exact"), data.map((each) => valued(each)).join("\n"));
-    assert.deepEqual(await valuesIn("exact"), ['{"b":9007199254740993,"1":[1.10,"a \\" ,:}"]}', deep, null]);
+    assert.deepEqual(await valuesIn("exact"), [
+      '{"b":9007199254740993,"1":[1.10,"a \\" ,:}"]}',
+      deep,
+      null,
+    ]);
   });
 
   test("gives each record its own error code, and stops at broken JSON", async () => {
@@ -97,20 +115,29 @@ describe("a stream of records", () => {
       [`} ${valued("3")}`, 400],
     ];
     const { status, lines } = await post(recordsUrl("mixed"), cases.map(([text]) => text).join(""));
-    assert.deepEqual([status, lines.map((line) => line.error_code)], [200, cases.map(([, code]) => code)]);
+    assert.deepEqual(
+      [status, lines.map((line) => line.error_code)],
+      [200, cases.map(([, code]) => code)],
+    );
     assert.deepEqual(await valuesIn("mixed"), ["1", "2"]);
   });
 
   test("rejects an empty body and invalid UTF-8", async () => {
     assert.equal((await post(recordsUrl("none"), " ")).status, 422);
-    const { lines } = await post(recordsUrl("none"), Buffer.from(valued('"\xff"', "STRING"), "latin1"));
+    const { lines } = await post(
+      recordsUrl("none"),
+      Buffer.from(valued('"\xff"', "STRING"), "latin1"),
+    );
     assert.match(lines[0].message, /^invalid JSON/);
   });
 
   test("answers while the upload is open, and drops its unfinished record", async () => {
     const { upload, response } = open("cut");
     upload.write(valued("1") + valued("22").slice(0, -3));
-    const [line] = await once(createInterface(await response).on("error", () => {}), "line");
+    const [line] = await once(
+      createInterface(await response).on("error", () => {}),
+      "line",
+    );
     assert.equal(JSON.parse(line).offset, 0);
     upload.destroy();
     assert.equal((await post(recordsUrl("cut"), valued("3"))).lines[0].offset, 1);
@@ -144,13 +171,25 @@ describe("a stream of records", () => {
 describe("unread results", () => {
   const [chunks, perChunk] = [20, 100];
   function start(patienceMs: number) {
-    const raw = Readable.from(Array.from({ length: chunks }, () => Buffer.from("{}".repeat(perChunk))));
+    const raw = Readable.from(
+      Array.from({ length: chunks }, () => Buffer.from("{}".repeat(perChunk))),
+    );
     const backlog = new Backlog({ bytes: 1, patienceMs });
     const state = { submitted: 0 };
-    const submit = async () => ({ result: Promise.resolve({ at: state.submitted++, pad: "x".repeat(1_000) }) });
-    const upload = new Upload({ raw: raw as IncomingMessage, signal: new AbortController().signal });
+    const submit = async () => ({
+      result: Promise.resolve({ at: state.submitted++, pad: "x".repeat(1_000) }),
+    });
+    const upload = new Upload({
+      raw: raw as IncomingMessage,
+      signal: new AbortController().signal,
+    });
     const ended = new Pipeline(submit, backlog).run(upload).then(() => backlog.end());
-    return { raw, state, ended, read: async () => linesIn(await textOf(Readable.from(backlog.chunks()))) };
+    return {
+      raw,
+      state,
+      ended,
+      read: async () => linesIn(await textOf(Readable.from(backlog.chunks()))),
+    };
   }
 
   test("pause the upload until the client reads", async () => {
@@ -170,8 +209,17 @@ describe("unread results", () => {
 test("writes a batch, and reports successes and failures by id", async () => {
   const url = `${recordsUrl("batch")}:batch`;
   const entry = (id: string, record: string) => `{"id":"${id}",${record.slice(1)}`;
-  const { status, lines: [body] } = await post(url, `{"entries":[${entry("a", valued("1", "BINARY"))},${entry("b", valued("1.10"))}]}`);
-  assert.deepEqual([status, body.successes[0].id, body.failures[0].id, body.failures[0].error_code], [207, "b", "a", 400]);
+  const {
+    status,
+    lines: [body],
+  } = await post(
+    url,
+    `{"entries":[${entry("a", valued("1", "BINARY"))},${entry("b", valued("1.10"))}]}`,
+  );
+  assert.deepEqual(
+    [status, body.successes[0].id, body.failures[0].id, body.failures[0].error_code],
+    [207, "b", "a", 400],
+  );
   assert.equal((await post(url, '{"entries":[{"id":"a"},{"id":"a"}]}')).status, 400);
   assert.deepEqual(await valuesIn("batch"), ["1.10"]);
 });
@@ -185,10 +233,28 @@ test("encodes with a registered schema", async (t) => {
   const schemaRegistryUrl = `http://127.0.0.1:${(registry.address() as AddressInfo).port}`;
   const other = await serveApi(openCluster(api.node.bootstrapServers, { schemaRegistryUrl }));
   t.after(() => other.close().finally(() => registry.close().closeAllConnections()));
-  const values = [{ data: 1 }, { data: "a" }, { type: "PROTOBUF", data: 1 }, { schema: '"long"', data: 1 }, { schema_id: 7, data: 2 }];
-  const { lines } = await post(`${other.clusterUrl}/topics/avro/records`, values.map((value) => JSON.stringify({ value })).join(""));
-  assert.deepEqual(lines.map((line) => line.error_code), [200, 400, 400, 400, 200]);
-  assert.deepEqual(lines[0].value, { type: "AVRO", size: 6, subject: "avro-value", schema_id: 7, schema_version: 3 });
+  const values = [
+    { data: 1 },
+    { data: "a" },
+    { type: "PROTOBUF", data: 1 },
+    { schema: '"long"', data: 1 },
+    { schema_id: 7, data: 2 },
+  ];
+  const { lines } = await post(
+    `${other.clusterUrl}/topics/avro/records`,
+    values.map((value) => JSON.stringify({ value })).join(""),
+  );
+  assert.deepEqual(
+    lines.map((line) => line.error_code),
+    [200, 400, 400, 400, 200],
+  );
+  assert.deepEqual(lines[0].value, {
+    type: "AVRO",
+    size: 6,
+    subject: "avro-value",
+    schema_id: 7,
+    schema_version: 3,
+  });
   assert.deepEqual(await valuesIn("avro"), ["\0\0\0\0\x07\x02", "\0\0\0\0\x07\x04"]);
 });
 
@@ -197,7 +263,11 @@ describe("v2", () => {
 
   test("writes JSON and binary records", async () => {
     const url = `${api.url}/topics/v2`;
-    const { lines } = await post(url, '{"records":[{"key":"k","value":{"n": 1.10}},{"value":1,"partition":9}]}', as("json"));
+    const { lines } = await post(
+      url,
+      '{"records":[{"key":"k","value":{"n": 1.10}},{"value":1,"partition":9}]}',
+      as("json"),
+    );
     assert.deepEqual(lines[0], {
       offsets: [
         { partition: 0, offset: 0, error_code: null, error: null },
@@ -207,7 +277,10 @@ describe("v2", () => {
       value_schema_id: null,
     });
     await post(`${url}/partitions/0`, '{"records":[{"value":"aGk="}]}', as("binary"));
-    assert.equal((await post(url, '{"records":[{"value":"aGk="},{"value":"!"}]}', as("binary"))).status, 422);
+    assert.equal(
+      (await post(url, '{"records":[{"value":"aGk="},{"value":"!"}]}', as("binary"))).status,
+      422,
+    );
     assert.equal((await post(url, '{"records":[{"value":1}]}', as("avro"))).status, 415);
     assert.deepEqual(await valuesIn("v2"), ['{"n":1.10}', "hi"]);
   });

@@ -19,7 +19,10 @@ const PARAMETER = /\{(\w+)\}/g;
 test("gives every route its own id and summary", () => {
   for (const field of ["id", "summary"] as const) {
     const texts = routes.map((each) => each[field]);
-    assert.deepEqual(texts.filter((text, at) => text === "" || texts.indexOf(text) !== at), []);
+    assert.deepEqual(
+      texts.filter((text, at) => text === "" || texts.indexOf(text) !== at),
+      [],
+    );
   }
 });
 
@@ -33,7 +36,10 @@ test("declares exactly the parameters in each route's path", () => {
 test("reaches every route, so none hides another", async (t) => {
   const echoes = routes.map(({ id, method, path, tag, summary, params = {} }) => {
     const texts = Object.fromEntries(Object.keys(params).map((name) => [name, Type.String()]));
-    return route({ id, method, path, tag, summary, params: texts, response: Type.String() }, () => id);
+    return route(
+      { id, method, path, tag, summary, params: texts, response: Type.String() },
+      () => id,
+    );
   });
   const api = await createApi({ clusters: [], onFailure: assert.ifError, routes: echoes });
   const server = createServer(api.handle).listen(0, "127.0.0.1");
@@ -41,7 +47,10 @@ test("reaches every route, so none hides another", async (t) => {
   await once(server, "listening");
   const url = `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
   for (const { id, method, path } of routes) {
-    assert.equal(await (await fetch(url + path.replaceAll(PARAMETER, "a.1"), { method })).text(), id);
+    assert.equal(
+      await (await fetch(url + path.replaceAll(PARAMETER, "a.1"), { method })).text(),
+      id,
+    );
   }
 });
 
@@ -70,5 +79,6 @@ test("explains a mismatch within the alternative that the client meant", () => {
     [{ kind: "time" }, 'body needs the field "ms"'],
     [[], "body must be an object"],
   ];
-  for (const [value, message] of cases) assert.throws(() => validate("body", shape, value), { message });
+  for (const [value, message] of cases)
+    assert.throws(() => validate("body", shape, value), { message });
 });

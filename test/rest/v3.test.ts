@@ -21,19 +21,29 @@ const node = await Gofka.start({
 });
 const brokers = node.bootstrapServers;
 const optionsOf = (username: string) =>
-  ({ brokers, sasl: { mechanism: "plain", username, password: "x" }, retry: { maxRetryTime: 10 } }) as const;
+  ({
+    brokers,
+    sasl: { mechanism: "plain", username, password: "x" },
+    retry: { maxRetryTime: 10 },
+  }) as const;
 const serveAs = (user: string) =>
-  serveApi(openCluster(brokers, { logIn: async () => ({ principal: null, options: optionsOf(user), expiresMs: Infinity }) }));
+  serveApi(
+    openCluster(brokers, {
+      logIn: async () => ({ principal: null, options: optionsOf(user), expiresMs: Infinity }),
+    }),
+  );
 const [api, ann] = [await serveAs("root"), await serveAs("ann")];
 after(() => Promise.all([api.close(), ann.close()]).finally(() => node.stop()));
 
 const get = async (path: string) => (await api.call("GET", path)).body;
-const pluck = (list: { data: Record<string, unknown>[] }, field: string) => list.data.map((item) => item[field]);
+const pluck = (list: { data: Record<string, unknown>[] }, field: string) =>
+  list.data.map((item) => item[field]);
 async function outcome(...request: Parameters<typeof api.call>) {
   const { status, body } = await api.call(...request);
   return body?.error_code === undefined ? [status] : [status, body.error_code];
 }
-const create = (topic_name: string, more = {}) => api.call("POST", "/topics", { topic_name, ...more });
+const create = (topic_name: string, more = {}) =>
+  api.call("POST", "/topics", { topic_name, ...more });
 
 const { cluster_id } = await get("");
 const [brokerId] = pluck(await get("/brokers"), "broker_id") as [number];
@@ -71,9 +81,15 @@ describe("topics", () => {
   test("places replicas, adds partitions, and deletes", async () => {
     const replicas_assignments = { 0: [brokerId], 1: [brokerId], 2: [brokerId] };
     assert.equal((await create("placed", { replicas_assignments })).body.partitions_count, 3);
-    assert.equal((await api.call("PATCH", "/topics/placed", { partitions_count: 4 })).body.partitions_count, 4);
+    assert.equal(
+      (await api.call("PATCH", "/topics/placed", { partitions_count: 4 })).body.partitions_count,
+      4,
+    );
     assert.deepEqual(pluck(await get("/topics/placed/partitions"), "partition_id"), [0, 1, 2, 3]);
-    assert.deepEqual(await outcome("PATCH", "/topics/placed", { partitions_count: 1 }), [400, 40002]);
+    assert.deepEqual(
+      await outcome("PATCH", "/topics/placed", { partitions_count: 1 }),
+      [400, 40002],
+    );
     assert.deepEqual(await outcome("GET", "/topics/placed/partitions/4"), [404, 40403]);
     assert.deepEqual(await outcome("DELETE", "/topics/placed"), [204]);
     assert.deepEqual(await outcome("DELETE", "/topics/placed"), [404, 40403]);
@@ -83,8 +99,14 @@ describe("topics", () => {
     const cases: [object, RegExp][] = [
       [{ topic_name: undefined }, /^body needs the field "topic_name"$/],
       [{ partitions: 1 }, /^body has the unknown field "partitions"$/],
-      [{ replication_factor: 40_000 }, /^body.replication_factor must be an integer from -1 up to 32767$/],
-      [{ configs: [{ name: "a", value: [] }] }, /^body.configs.0.value must be a string or a number .* or null$/],
+      [
+        { replication_factor: 40_000 },
+        /^body.replication_factor must be an integer from -1 up to 32767$/,
+      ],
+      [
+        { configs: [{ name: "a", value: [] }] },
+        /^body.configs.0.value must be a string or a number .* or null$/,
+      ],
       [{ configs: [{ name: "a", value: "é".repeat(20_000) }] }, /exceeds 32767 bytes/],
       [{ replicas_assignments: { 1: [brokerId] } }, /from 0, without gaps/],
       [{ replicas_assignments: { a: [] } }, /unknown field "a"/],
@@ -100,7 +122,10 @@ describe("topics", () => {
   test("pages a sorted list", async () => {
     for (const name of ["page-b", "page-c", "page-a"]) await create(name);
     const first = await get("/topics?search=page-&sort=-topic_name&page_size=2");
-    assert.deepEqual([pluck(first, "topic_name"), first.metadata.total_size], [["page-c", "page-b"], 3]);
+    assert.deepEqual(
+      [pluck(first, "topic_name"), first.metadata.total_size],
+      [["page-c", "page-b"], 3],
+    );
     const last = await get(first.metadata.next.slice(api.clusterUrl.length));
     assert.deepEqual([pluck(last, "topic_name"), last.metadata.next], [["page-a"], null]);
   });
@@ -114,7 +139,10 @@ describe("configs", () => {
     const path = "/topics/tuned/configs";
     const { value, source, is_default } = await get(`${path}/retention.ms`);
     assert.deepEqual([value, source, is_default], ["1000000", "DYNAMIC_TOPIC_CONFIG", false]);
-    const data = [{ name: "retention.ms", operation: "DELETE" }, { name: "compression.type", value: "gzip" }];
+    const data = [
+      { name: "retention.ms", operation: "DELETE" },
+      { name: "compression.type", value: "gzip" },
+    ];
     assert.deepEqual(await outcome("POST", `${path}:alter`, { data, validate_only: true }), [204]);
     assert.equal(await valueAt(`${path}/compression.type`), "producer");
     await api.call("POST", `${path}:alter`, { data });
@@ -131,10 +159,16 @@ describe("configs", () => {
   });
 
   test("sets a default for all brokers, which one broker overrides and new topics get", async () => {
-    const [shared, own] = ["/broker-configs/compression.type", `/brokers/${brokerId}/configs/compression.type`];
+    const [shared, own] = [
+      "/broker-configs/compression.type",
+      `/brokers/${brokerId}/configs/compression.type`,
+    ];
     await api.call("PUT", shared, { value: "lz4" });
     assert.equal((await get(own)).source, "DYNAMIC_DEFAULT_BROKER_CONFIG");
-    assert.deepEqual(pluck(await get("/topics/new/default-configs?search=compression.type"), "value"), ["lz4"]);
+    assert.deepEqual(
+      pluck(await get("/topics/new/default-configs?search=compression.type"), "value"),
+      ["lz4"],
+    );
     await api.call("PUT", own, { value: "zstd" });
     assert.deepEqual([await valueAt(shared), await valueAt(own)], ["lz4", "zstd"]);
     assert.ok(pluck(await get("/brokers/-/configs"), "value").includes("zstd"));
@@ -150,20 +184,39 @@ test("reports a group's consumers and lag, and every link leads to its resource"
   await api.call("POST", "/topics/read/records:batch", { entries });
   const [groupId, kafka] = ["a/b <c>", new Kafka({ ...optionsOf("root"), clientId: "app" })];
   await using admin = kafka.admin();
-  await admin.setOffsets({ groupId, topic: "read", partitions: [{ partition: 0, offset: 1 }, { partition: 1, offset: 0 }] });
+  await admin.setOffsets({
+    groupId,
+    topic: "read",
+    partitions: [
+      { partition: 0, offset: 1 },
+      { partition: 1, offset: 0 },
+    ],
+  });
   const path = `/consumer-groups/${encodeURIComponent(groupId)}`;
   const idle = await get(`${path}/lag-summary`);
-  assert.deepEqual([idle.total_lag, idle.max_lag, idle.max_lag_partition_id, idle.max_lag_consumer_id], [3, 2, 0, ""]);
+  assert.deepEqual(
+    [idle.total_lag, idle.max_lag, idle.max_lag_partition_id, idle.max_lag_consumer_id],
+    [3, 2, 0, ""],
+  );
 
   const consumer = kafka.consumer({ groupId });
   t.after(() => consumer.disconnect());
   await consumer.subscribe({ topics: ["read"] });
-  await new Promise((resolve) => void consumer.run({ autoCommit: false, eachMessage: async (each) => resolve(each) }));
+  await new Promise(
+    (resolve) =>
+      void consumer.run({ autoCommit: false, eachMessage: async (each) => resolve(each) }),
+  );
   const [group] = (await get("/consumer-groups")).data;
   assert.deepEqual(group, await get(path));
-  assert.deepEqual([group.state, group.is_simple, group.partition_assignor !== ""], ["STABLE", false, true]);
+  assert.deepEqual(
+    [group.state, group.is_simple, group.partition_assignor !== ""],
+    ["STABLE", false, true],
+  );
   const [lag] = (await get(`${path}/lags?sort=-lag`)).data;
-  assert.deepEqual([lag.current_offset, lag.log_end_offset, lag.lag, lag.client_id], [1, 3, 2, "app"]);
+  assert.deepEqual(
+    [lag.current_offset, lag.log_end_offset, lag.lag, lag.client_id],
+    [1, 3, 2, "app"],
+  );
   assert.deepEqual(await outcome("GET", "/consumer-groups/none/lags"), [404, 404]);
 
   const links = new Set([`${api.url}/v3/clusters`, `${base}${path}/lags`]);
@@ -176,7 +229,14 @@ test("reports a group's consumers and lag, and every link leads to its resource"
     const found = [...text.matchAll(/"(?:self|related)":"([^"]+)"/g)].map(([, url]) => url!);
     for (const url of found) if (!/configs\/|\/topics\/(?!read|-)/.test(url)) links.add(url);
   }
-  for (const kind of ["Broker", "Replica", "Partition", "Consumer", "ConsumerAssignment", "ConsumerLag"]) {
+  for (const kind of [
+    "Broker",
+    "Replica",
+    "Partition",
+    "Consumer",
+    "ConsumerAssignment",
+    "ConsumerLag",
+  ]) {
     assert.ok(kinds.has(`Kafka${kind}`) && kinds.has(`Kafka${kind}List`), kind);
   }
 });
@@ -193,7 +253,10 @@ test("creates, finds and deletes ACLs, which bind the user's requests", async ()
     permission: "ALLOW",
   };
   assert.deepEqual(await outcome("POST", "/acls", acl), [201]);
-  assert.deepEqual(await outcome("POST", "/acls:batch", { data: [{ ...acl, operation: "WRITE" }] }), [201]);
+  assert.deepEqual(
+    await outcome("POST", "/acls:batch", { data: [{ ...acl, operation: "WRITE" }] }),
+    [201],
+  );
   const matching = await get("/acls?pattern_type=MATCH&resource_name=ann-1");
   assert.deepEqual(pluck(matching, "operation"), ["READ", "WRITE"]);
 
@@ -207,13 +270,20 @@ test("creates, finds and deletes ACLs, which bind the user's requests", async ()
 
   assert.deepEqual(await outcome("DELETE", "/acls?principal=User:ann"), [400, 400]);
   const { body } = await api.call("DELETE", `/acls?${new URLSearchParams(acl).toString()}`);
-  assert.deepEqual([body.data, pluck(await get("/acls"), "operation")], [[matching.data[0]], ["WRITE"]]);
+  assert.deepEqual(
+    [body.data, pluck(await get("/acls"), "operation")],
+    [[matching.data[0]], ["WRITE"]],
+  );
 });
 
 test("names the reason why v2 wrote nothing", async () => {
   const headers = { "content-type": "application/vnd.kafka.json.v2+json" };
   const codeOf = async (url: string) => {
-    const response = await fetch(url, { method: "POST", headers, body: '{"records":[{"value":1}]}' });
+    const response = await fetch(url, {
+      method: "POST",
+      headers,
+      body: '{"records":[{"value":1}]}',
+    });
     return [response.status, JSON.parse(await response.text()).error_code];
   };
   await create("small");

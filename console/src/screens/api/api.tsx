@@ -3,7 +3,20 @@
 import "./api.css";
 import { useMemo, useState } from "preact/hooks";
 import type { Column } from "../../kit/index.ts";
-import { Button, clusterName, CopyButton, download, Empty, formatCount, PageHeader, SelectField, Summary, Table, useParameter, useQuery } from "../../kit/index.ts";
+import {
+  Button,
+  clusterName,
+  CopyButton,
+  download,
+  Empty,
+  formatCount,
+  PageHeader,
+  SelectField,
+  Summary,
+  Table,
+  useParameter,
+  useQuery,
+} from "../../kit/index.ts";
 import type { ApiDocument, Content, Field, Operation } from "./document.ts";
 import { curlLine, descriptionOf, fieldsOf, operationsIn, typeText } from "./document.ts";
 
@@ -23,12 +36,20 @@ function Method({ method }: Pick<Operation, "method">) {
 
 /** Shows text in backticks as code. */
 function Prose({ text }: { readonly text: string }) {
-  return <p class="dim">{text.split("`").map((part, at) => (at % 2 === 0 ? part : <code>{part}</code>))}</p>;
+  return (
+    <p class="dim">
+      {text.split("`").map((part, at) => (at % 2 === 0 ? part : <code>{part}</code>))}
+    </p>
+  );
 }
 
 type FieldsProps = WithApi & { readonly fields: readonly Field[]; readonly isInput: boolean };
 
-function FieldItem({ api, field, isInput }: Omit<FieldsProps, "fields"> & { readonly field: Field }) {
+function FieldItem({
+  api,
+  field,
+  isInput,
+}: Omit<FieldsProps, "fields"> & { readonly field: Field }) {
   const [isOpen, setOpen] = useState(false);
   const inner = fieldsOf(api, field.schema);
   const description = descriptionOf(api, field.schema);
@@ -64,7 +85,12 @@ function Fields({ fields, ...rest }: FieldsProps) {
   );
 }
 
-function Body(props: Omit<FieldsProps, "fields"> & { readonly title: string; readonly content: Content | undefined }) {
+function Body(
+  props: Omit<FieldsProps, "fields"> & {
+    readonly title: string;
+    readonly content: Content | undefined;
+  },
+) {
   const { api, title, content = {}, isInput } = props;
   const fields = fieldsOf(api, Object.values(content)[0]?.schema ?? {});
   return (
@@ -82,9 +108,9 @@ function Details({ api, operation }: WithApi & { readonly operation: Operation }
   const statuses = Object.keys(responses).filter((status) => status !== "default");
   return (
     <div class="api-details padded">
-      <div>
+      <div class="stack">
         <p>
-          <Method method={method} /> <code>{path}</code>
+          <Method method={method} /> <code>{path.split(/(?=\/)/).map((segment) => [<wbr />, segment])}</code>
         </p>
         {description && <Prose text={description} />}
       </div>
@@ -99,24 +125,52 @@ function Details({ api, operation }: WithApi & { readonly operation: Operation }
         </div>
       )}
       {requestBody && <Body api={api} title="Request" content={requestBody.content} isInput />}
-      <Body api={api} title={`Response ${statuses.join(" or ")}`} content={responses[statuses[0]!]!.content} isInput={false} />
-      <Prose text={`Errors have an \`error_code\` and a \`message\`. The operation's id is \`${operation.operationId}\`.`} />
+      <Body
+        api={api}
+        title={`Response ${statuses.join(" or ")}`}
+        content={responses[statuses[0]!]!.content}
+        isInput={false}
+      />
+      <Prose
+        text={`Errors have an \`error_code\` and a \`message\`. The operation's id is \`${operation.operationId}\`.`}
+      />
     </div>
   );
 }
 
 const columns: readonly Column<Operation>[] = [
-  { title: "Method", width: 84, sort: ({ method }) => method, cell: ({ method }) => <Method method={method} /> },
-  { title: "Action", width: 200, grow: 2, sort: ({ summary }) => summary, cell: ({ summary }) => summary },
+  {
+    title: "Method",
+    width: 84,
+    sort: ({ method }) => method,
+    cell: ({ method }) => <Method method={method} />,
+  },
+  {
+    title: "Action",
+    width: 200,
+    grow: 4,
+    sort: ({ summary }) => summary,
+    cell: ({ summary }) => summary,
+  },
   {
     title: "Path",
-    width: 320,
-    grow: 3,
+    width: 280,
+    grow: 1,
     isOptional: true,
     sort: shortPath,
-    cell: (operation) => <span class="mono dim" title={operation.path}>{shortPath(operation)}</span>,
+    cell: (operation) => (
+      <span class="mono dim" title={operation.path}>
+        {shortPath(operation)}
+      </span>
+    ),
   },
-  { title: "Area", width: 150, isOptional: true, sort: ({ tags }) => tags[0], cell: ({ tags }) => tags[0] },
+  {
+    title: "Area",
+    width: 150,
+    isOptional: true,
+    sort: ({ tags }) => tags[0],
+    cell: ({ tags }) => tags[0],
+  },
 ];
 
 export function ApiScreen() {
@@ -130,11 +184,19 @@ export function ApiScreen() {
   const save = (): void => download("openapi.json", [JSON.stringify(api, null, 2)]);
   return (
     <>
-      <PageHeader title="API" actions={<Button disabled={!api} onClick={save}>Download OpenAPI document</Button>} />
+      <PageHeader
+        title="API"
+        actions={
+          <Button disabled={!api} onClick={save}>
+            Download OpenAPI document
+          </Button>
+        }
+      />
       <Summary
         detail={
           <>
-            They include Confluent's REST Proxy v3. In a path, <code>…</code> stands for <code>{CLUSTER_PATH}</code>.
+            They include Confluent's REST Proxy v3. In a path, <code>…</code> stands for{" "}
+            <code>{CLUSTER_PATH}</code>.
           </>
         }
       >
@@ -144,9 +206,24 @@ export function ApiScreen() {
         label="Routes"
         {...{ rows, query, columns }}
         rowKey={({ operationId }) => operationId}
-        text={({ method, path, summary, operationId, tags }) => `${method} ${path} ${summary} ${operationId} ${tags[0]}`}
-        actions={<SelectField label="Area" hidesLabel value={tag} onChange={setTag} options={[["", "All areas"], ...areas]} />}
-        empty={<Empty title="No routes in this area" action={<Button onClick={() => setTag("")}>Show all areas</Button>} />}
+        text={({ method, path, summary, operationId, tags }) =>
+          `${method} ${path} ${summary} ${operationId} ${tags[0]}`
+        }
+        actions={
+          <SelectField
+            label="Area"
+            hidesLabel
+            value={tag}
+            onChange={setTag}
+            options={[["", "All areas"], ...areas]}
+          />
+        }
+        empty={
+          <Empty
+            title="No routes in this area"
+            action={<Button onClick={() => setTag("")}>Show all areas</Button>}
+          />
+        }
         detailTitle={(id) => find(id)?.summary}
         detailOfKey={(id) => find(id) && <Details key={id} api={api!} operation={find(id)!} />}
       />

@@ -41,13 +41,19 @@ export type ApiDocument = {
 /** Sorted by tag. */
 export function operationsIn({ paths, tags }: ApiDocument): readonly Operation[] {
   const all = Object.entries(paths).flatMap(([path, methods]) =>
-    Object.entries(methods).map(([method, each]) => ({ ...each, path, method: method.toUpperCase() })),
+    Object.entries(methods).map(([method, each]) => ({
+      ...each,
+      path,
+      method: method.toUpperCase(),
+    })),
   );
   return tags.flatMap(({ name }) => all.filter((operation) => operation.tags[0] === name));
 }
 
 export function resolve(api: ApiDocument, schema: Schema): Schema {
-  return schema.$ref === undefined ? schema : api.components.schemas[schema.$ref.split("/").at(-1)!]!;
+  return schema.$ref === undefined
+    ? schema
+    : api.components.schemas[schema.$ref.split("/").at(-1)!]!;
 }
 
 export function typeText(api: ApiDocument, given: Schema): string {
@@ -58,8 +64,9 @@ export function typeText(api: ApiDocument, given: Schema): string {
   if (schema.enum !== undefined) return schema.enum.join(" | ");
   if (anyOf !== undefined) return [...new Set(anyOf.map(inner))].join(" | ");
   if (items !== undefined) return `array of ${inner(items)}`;
-  if (patternProperties !== undefined) return `map to ${inner(Object.values(patternProperties)[0]!)}`;
-  return format ?? type;
+  if (patternProperties !== undefined)
+    return `map to ${inner(Object.values(patternProperties)[0]!)}`;
+  return format === undefined ? type : `${type} (${format})`;
 }
 
 /** Returns the fields of an object, of an array's items, or of all alternatives of a union. */
@@ -67,7 +74,11 @@ export function fieldsOf(api: ApiDocument, given: Schema): readonly Field[] {
   const { anyOf, items, properties = {}, required = [] } = resolve(api, given);
   if (items !== undefined) return fieldsOf(api, items);
   if (anyOf !== undefined) return anyOf.flatMap((each) => fieldsOf(api, each));
-  return Object.entries(properties).map(([name, schema]) => ({ name, schema, required: required.includes(name) }));
+  return Object.entries(properties).map(([name, schema]) => ({
+    name,
+    schema,
+    required: required.includes(name),
+  }));
 }
 
 export function descriptionOf(api: ApiDocument, given: Schema): string | undefined {
@@ -87,7 +98,9 @@ function exampleOf(api: ApiDocument, given: Schema, name: string): unknown {
   if (type === "boolean") return false;
   if (type !== "object") return name.toUpperCase();
   const needed = fieldsOf(api, schema).filter(({ required }) => required);
-  return Object.fromEntries(needed.map((field) => [field.name, exampleOf(api, field.schema, field.name)]));
+  return Object.fromEntries(
+    needed.map((field) => [field.name, exampleOf(api, field.schema, field.name)]),
+  );
 }
 
 const quoted = (text: string): string => `'${text.replaceAll("'", String.raw`'\''`)}'`;
@@ -104,7 +117,10 @@ export function curlLine(api: ApiDocument, operation: Operation, cluster: string
   const lines = [method === "GET" ? `curl ${url}` : `curl -X ${method} ${url}`];
   const [type, body] = Object.entries(requestBody?.content ?? {})[0] ?? [];
   if (body !== undefined) {
-    lines.push(`-H 'Content-Type: ${type}'`, `-d ${quoted(JSON.stringify(exampleOf(api, body.schema, "body")))}`);
+    lines.push(
+      `-H 'Content-Type: ${type}'`,
+      `-d ${quoted(JSON.stringify(exampleOf(api, body.schema, "body"), null, 2).replaceAll("\n", "\n  "))}`,
+    );
   }
   return lines.join(" \\\n  ");
 }

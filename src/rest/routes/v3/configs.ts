@@ -36,7 +36,9 @@ const AlterConfigsRequest = strict(
   "AlterConfigsRequest",
   { data: [{ name: "compression.type", value: "zstd" }], validate_only: true },
 );
-const UpdateConfigRequest = strict({ value: ConfigValue }, "UpdateConfigRequest", { value: "VALUE" });
+const UpdateConfigRequest = strict({ value: ConfigValue }, "UpdateConfigRequest", {
+  value: "VALUE",
+});
 
 /** The five routes for one kind of owner. */
 type Family = {

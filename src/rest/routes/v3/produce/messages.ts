@@ -44,8 +44,8 @@ export const recordFields = {
 };
 
 export const ProduceRequest = strict(recordFields, "ProduceRequest", {
- key: { type: "STRING", data: "ann" },
- value: { type: "JSON", data: { total: 12.5 } },
+  key: { type: "STRING", data: "ann" },
+  value: { type: "JSON", data: { total: 12.5 } },
 });
 
 export const WrittenData = Type.Object(
@@ -95,19 +95,34 @@ async function withSchema(
   given: ProduceData,
   textOf: () => string,
 ): Promise<Encoded> {
-  const { data = null, subject = null, schema_id: id = null, subject_name_strategy: strategy } = given;
+  const {
+    data = null,
+    subject = null,
+    schema_id: id = null,
+    subject_name_strategy: strategy,
+  } = given;
   if (data === null) return { bytes: null };
   if (cluster.schemaRegistryUrl === null) {
-    throw new ApiError(400, `${field}.type must be BINARY, JSON or STRING, because no schema registry is configured`);
+    throw new ApiError(
+      400,
+      `${field}.type must be BINARY, JSON or STRING, because no schema registry is configured`,
+    );
   }
   // Registering would use the server's login at the registry, not the caller's.
   if (typeof given.schema === "string") {
-    throw new ApiError(400, `${field}.schema isn't supported; register the schema, then pass its schema_id`);
+    throw new ApiError(
+      400,
+      `${field}.schema isn't supported; register the schema, then pass its schema_id`,
+    );
   }
   if ((strategy ?? "TOPIC_NAME") !== "TOPIC_NAME" && subject === null && id === null) {
     throw new ApiError(400, `${field} needs a subject or a schema_id with ${strategy}`);
   }
-  const choice = { id: id ?? undefined, subject: subject ?? `${topic}-${field}`, version: given.schema_version ?? undefined };
+  const choice = {
+    id: id ?? undefined,
+    subject: subject ?? `${topic}-${field}`,
+    version: given.schema_version ?? undefined,
+  };
   const { bytes, type, ...used } = await encodeWithSchema(cluster, choice, textOf());
   if ((given.type ?? type) !== type) {
     throw new ApiError(400, `${field}.type is ${given.type}, but schema ${used.id} is ${type}`);

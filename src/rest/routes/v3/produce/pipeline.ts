@@ -13,9 +13,7 @@ const WINDOW_BYTES = 8 * 1024 * 1024;
 const RECORD_BYTES = 1_000;
 
 /** Resolves once the producer has the record, so the next one can follow it. */
-type Submit = (
-  bytes: Uint8Array,
-) => Promise<{ readonly result: Promise<object> }>;
+type Submit = (bytes: Uint8Array) => Promise<{ readonly result: Promise<object> }>;
 
 function lineOf(result: object): string {
   return `${JSON.stringify(result instanceof ApiError ? result.body : result)}\r\n`;
