@@ -148,13 +148,13 @@ const columns: readonly Column<Operation>[] = [
   {
     title: "Action",
     width: 200,
-    grow: 4,
+    grow: 1,
     sort: ({ summary }) => summary,
-    cell: ({ summary }) => summary,
+    cell: ({ summary }) => <span title={summary}>{summary}</span>,
   },
   {
     title: "Path",
-    width: 280,
+    width: 440,
     grow: 1,
     isOptional: true,
     sort: shortPath,

@@ -177,7 +177,7 @@ const consumerList: ListOptions<DescribedMember> = {
   sorts: { consumer_id: ({ memberId }) => memberId, client_id: ({ clientId }) => clientId },
 };
 
-const reading = { method: "GET", tag: "Consumer groups" } as const;
+const reading = { method: "GET", tag: "Groups" } as const;
 export const oneGroup = {
   ...reading,
   path: "/consumer-groups/{consumer_group_id}",
