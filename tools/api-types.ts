@@ -38,7 +38,10 @@ function objectOf(fields: readonly { name: string; required: boolean; schema: Sc
 }
 
 function contentType(content: Content | undefined): string {
-  return content === undefined ? "undefined" : typeOf(Object.values(content)[0]!.schema);
+  if (content === undefined) return "undefined";
+  // The console reads only the data of an event.
+  const event = content["text/event-stream"]?.schema.properties as { data: Schema } | undefined;
+  return typeOf((event?.data.contentSchema as Schema | undefined) ?? Object.values(content)[0]!.schema);
 }
 
 function operationType({ operationId, parameters, requestBody, responses }: Operation): string {

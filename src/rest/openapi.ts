@@ -79,7 +79,7 @@ export function openApiDocument(routes: readonly Route[], url = "/"): OpenApiDoc
 
 function operationOf(route: Route, components: Components): Operation {
   const content = (types: readonly string[], schema: object = {}): Content =>
-    Object.fromEntries(types.map((type) => [type, { schema: components.refer(schema) }]));
+    Object.fromEntries(types.map((type) => [type, { schema: components.refer(type === "text/event-stream" ? eventOf(schema) : schema) }]));
   const parameters = (place: "path" | "query", fields: TProperties = {}) =>
     Object.entries(fields).map(([name, schema]) => ({
       name,
@@ -105,6 +105,12 @@ function operationOf(route: Route, components: Components): Operation {
       default: { description: "Error", content: content(json, ErrorBody) },
     },
   };
+}
+
+/** Describes a server-sent event whose data is JSON. */
+function eventOf(contentSchema: object): object {
+  const data = { type: "string", contentMediaType: "application/json", contentSchema };
+  return { type: "object", required: ["data"], properties: { data } };
 }
 
 /** Collects the schemas that have a title. */

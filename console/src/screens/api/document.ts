@@ -8,6 +8,7 @@ export type Schema = {
   readonly enum?: readonly unknown[];
   readonly anyOf?: readonly Schema[];
   readonly items?: Schema;
+  readonly contentSchema?: Schema;
   readonly properties?: Readonly<Record<string, Schema>>;
   readonly patternProperties?: Readonly<Record<string, Schema>>;
   readonly required?: readonly string[];
@@ -69,9 +70,9 @@ export function typeText(api: ApiDocument, given: Schema): string {
   return format === undefined ? type : `${type} (${format})`;
 }
 
-/** Returns the fields of an object, of an array's items, or of all alternatives of a union. */
+/** Returns the fields of an object, of an array's items, of JSON in a string, or of all alternatives of a union. */
 export function fieldsOf(api: ApiDocument, given: Schema): readonly Field[] {
-  const { anyOf, items, properties = {}, required = [] } = resolve(api, given);
+  const { anyOf, contentSchema, items = contentSchema, properties = {}, required = [] } = resolve(api, given);
   if (items !== undefined) return fieldsOf(api, items);
   if (anyOf !== undefined) return anyOf.flatMap((each) => fieldsOf(api, each));
   return Object.entries(properties).map(([name, schema]) => ({
