@@ -41,7 +41,9 @@ function contentType(content: Content | undefined): string {
   if (content === undefined) return "undefined";
   // The console reads only the data of an event.
   const event = content["text/event-stream"]?.schema.properties as { data: Schema } | undefined;
-  return typeOf((event?.data.contentSchema as Schema | undefined) ?? Object.values(content)[0]!.schema);
+  return typeOf(
+    (event?.data.contentSchema as Schema | undefined) ?? Object.values(content)[0]!.schema,
+  );
 }
 
 function operationType({ operationId, parameters, requestBody, responses }: Operation): string {

@@ -17,7 +17,7 @@ describe("the API screen", needsChromium, () => {
     api = await serveNode({}, { name });
     browser = await ConsoleBrowser.launch(api.url);
   });
-  after(() => browser.close().finally(() => api.close()));
+  after(() => Promise.all([browser.close(), api.close()]));
 
   test("opens from /v3/docs, and finds a route and its fields by keyboard", async () => {
     const page = await browser.open(`${api.url}/v3/docs`);

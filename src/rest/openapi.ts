@@ -79,7 +79,12 @@ export function openApiDocument(routes: readonly Route[], url = "/"): OpenApiDoc
 
 function operationOf(route: Route, components: Components): Operation {
   const content = (types: readonly string[], schema: object = {}): Content =>
-    Object.fromEntries(types.map((type) => [type, { schema: components.refer(type === "text/event-stream" ? eventOf(schema) : schema) }]));
+    Object.fromEntries(
+      types.map((type) => [
+        type,
+        { schema: components.refer(type === "text/event-stream" ? eventOf(schema) : schema) },
+      ]),
+    );
   const parameters = (place: "path" | "query", fields: TProperties = {}) =>
     Object.entries(fields).map(([name, schema]) => ({
       name,

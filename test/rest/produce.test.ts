@@ -17,7 +17,7 @@ import { openCluster, serveApi, serveNode } from "./served-api.ts";
 
 const api = await serveNode({ config: { "group.initial.rebalance.delay.ms": 0 } });
 const admin = api.kafka.admin();
-after(() => admin.disconnect().finally(() => api.close()));
+after(() => Promise.all([admin.disconnect(), api.close()]));
 
 const json = { "content-type": "application/json" };
 const recordsUrl = (topic: string) => `${api.clusterUrl}/topics/${topic}/records`;
@@ -120,6 +120,13 @@ describe("a stream of records", () => {
       [200, cases.map(([, code]) => code)],
     );
     assert.deepEqual(await valuesIn("mixed"), ["1", "2"]);
+  });
+
+  test("writes to a topic that was deleted and created again", async () => {
+    await post(recordsUrl("again"), valued("1"));
+    await admin.deleteTopics({ topics: ["again"] });
+    await admin.createTopics({ topics: [{ topic: "again" }] });
+    assert.equal((await post(recordsUrl("again"), valued("2"))).lines[0].offset, 0);
   });
 
   test("rejects an empty body and invalid UTF-8", async () => {

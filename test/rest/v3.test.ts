@@ -33,7 +33,7 @@ const serveAs = (user: string) =>
     }),
   );
 const [api, ann] = [await serveAs("root"), await serveAs("ann")];
-after(() => Promise.all([api.close(), ann.close()]).finally(() => node.stop()));
+after(() => Promise.all([api.close(), ann.close(), node.stop()]));
 
 const get = async (path: string) => (await api.call("GET", path)).body;
 const pluck = (list: { data: Record<string, unknown>[] }, field: string) =>
@@ -152,7 +152,7 @@ describe("configs", () => {
       { name: "compression.type", value: "producer", source: "DEFAULT_CONFIG" },
     ]);
     const all = await get("/topics/-/configs?search=tuned");
-    assert.deepEqual(pluck(all, "name").sort(), pluck(await get(path), "name"));
+    assert.deepEqual(new Set(all.data), new Set((await get(path)).data));
     assert.deepEqual(await outcome("PUT", `${path}/retention.ms`, { value: "soon" }), [400, 40002]);
     assert.deepEqual(await outcome("PUT", `${path}/retention.ms`, {}), [400, 40002]);
     assert.deepEqual(await outcome("PUT", `${path}/no.such`, { value: "1" }), [404, 404]);
@@ -252,6 +252,7 @@ test("creates, finds and deletes ACLs, which bind the user's requests", async ()
     operation: "READ",
     permission: "ALLOW",
   };
+  assert.equal((await ann.call("POST", "/topics/ann-1/records", {})).body.error_code, 40301);
   assert.deepEqual(await outcome("POST", "/acls", acl), [201]);
   assert.deepEqual(
     await outcome("POST", "/acls:batch", { data: [{ ...acl, operation: "WRITE" }] }),

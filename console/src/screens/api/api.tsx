@@ -110,7 +110,8 @@ function Details({ api, operation }: WithApi & { readonly operation: Operation }
     <div class="api-details padded">
       <div class="stack">
         <p>
-          <Method method={method} /> <code>{path.split(/(?=\/)/).map((segment) => [<wbr />, segment])}</code>
+          <Method method={method} />{" "}
+          <code>{path.split(/(?=\/)/).map((segment) => [<wbr />, segment])}</code>
         </p>
         {description && <Prose text={description} />}
       </div>

@@ -72,7 +72,13 @@ export function typeText(api: ApiDocument, given: Schema): string {
 
 /** Returns the fields of an object, of an array's items, of JSON in a string, or of all alternatives of a union. */
 export function fieldsOf(api: ApiDocument, given: Schema): readonly Field[] {
-  const { anyOf, contentSchema, items = contentSchema, properties = {}, required = [] } = resolve(api, given);
+  const {
+    anyOf,
+    contentSchema,
+    items = contentSchema,
+    properties = {},
+    required = [],
+  } = resolve(api, given);
   if (items !== undefined) return fieldsOf(api, items);
   if (anyOf !== undefined) return anyOf.flatMap((each) => fieldsOf(api, each));
   return Object.entries(properties).map(([name, schema]) => ({

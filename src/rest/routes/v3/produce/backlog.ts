@@ -5,9 +5,9 @@ import { EventEmitter, once } from "node:events";
 import { deflateRawSync, inflateRawSync } from "node:zlib";
 import { clearTimeout, setTimeout } from "../../../../../protocol/src/base/timers.ts";
 
-export const backlogLimits = {
-  /** Size of the compressed results. One result takes about 4 bytes. */
-  bytes: 8 * 1024 * 1024,
+const backlogLimits = {
+  /** Size of the compressed results. One result takes about 8 bytes. */
+  bytes: 16 * 1024 * 1024,
   /** Time for which a client with a full backlog may read nothing. */
   patienceMs: 10_000,
 };
@@ -23,7 +23,7 @@ export class Backlog {
   #packedBytes = 0;
   /** The results after the last pack. */
   #newest = "";
-  #ending: { readonly error: unknown } | undefined;
+  #ending: { readonly error: Error | undefined } | undefined;
 
   constructor(limits = backlogLimits) {
     this.#limits = limits;
@@ -42,7 +42,7 @@ export class Backlog {
   }
 
   /** `chunks` throws `error` after the last result. */
-  end(error?: unknown): void {
+  end(error?: Error): void {
     this.#ending = { error };
     this.#events.emit("added");
   }

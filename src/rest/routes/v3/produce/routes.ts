@@ -98,7 +98,7 @@ function produceStream(request: TopicRequest): StreamedResponse {
     .run(new Upload(request))
     .then(
       () => backlog.end(),
-      (error: unknown) => backlog.end(error),
+      (error: unknown) => backlog.end(error as Error),
     );
   return new StreamedResponse(
     { "content-type": "application/json", "x-accel-buffering": "no" },
