@@ -199,7 +199,7 @@ describe("unread results", () => {
     };
   }
 
-  test("pause the upload until the client reads", async () => {
+  test("all reach a client that reads, even if the backlog is full", async () => {
     assert.equal((await start(60_000).read()).length, chunks * perChunk);
   });
 
