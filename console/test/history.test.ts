@@ -104,7 +104,7 @@ describe("overview, history and timeline", needsChromium, () => {
     await page.getByRole("region", { name: "Details" }).waitFor();
     await browser.check(page);
     await press(page.getByRole("link", { name: "Show after" }));
-    await page.getByRole("row", { name: "0 node 1 1, 2 not 3" }).waitFor();
+    await page.getByRole("row", { name: "0 node 1 1, 2 without 3" }).waitFor();
     await summary(/1 of 1 partition had replicas out of sync/);
     await press(page.getByRole("slider", { name: "Moment" }), "PageDown");
     await page.getByRole("row", { name: "0 node 3 3, 1, 2" }).waitFor();

@@ -48,6 +48,7 @@ export function changesOf(events: Events): Change[] {
       others.push(event);
       continue;
     }
+    if (event.what === "node" && event.is === "starting") openRuns.delete(key);
     const run = openRuns.get(key);
     const isClose = run !== undefined && event.atMs - run.at(-1)!.atMs <= PAUSE_MS;
     // The end of a rebalance belongs with its start, however long it took.
@@ -56,6 +57,7 @@ export function changesOf(events: Events): Change[] {
       runs.push([event]);
       openRuns.set(key, runs.at(-1)!);
     }
+    if (event.what === "node" && event.is === "serving") openRuns.delete(key);
   }
   return [...runs.flatMap(splitIfFew), ...byCause(others)]
     .map(changeOf)
@@ -69,6 +71,7 @@ function isCreation(event: HistoryEvent): boolean {
 /** Events with the same key form a run. Returns undefined for events that `byCause` groups. */
 function runKeyOf(event: HistoryEvent, creations: ReadonlySet<unknown>): string | undefined {
   if (event.what === "rebalance" || event.what === "shared") return `group ${event.group}`;
+  if (event.what === "node" && (event.is === "starting" || event.is === "serving")) return `start ${event.node}`;
   if (event.what === "partitions" && event.leader[1] === null) return `deleted ${event.by}`;
   // A new topic's settings are part of its creation.
   const isOfNewTopic =
@@ -92,12 +95,7 @@ function changeOf(events: Events): Change {
   const main = events.find(({ what }) => what === "partitions") ?? events[0]!;
   const topics = [...new Set(events.flatMap((event) => topicOf(event) ?? []))];
   const kind = kindOf(main);
-  const { about, what } =
-    kind === "groups"
-      ? rebalancesSummary(events)
-      : kind === "topics"
-        ? topicsSummary(events, topics)
-        : summaryOf(events);
+  const { about, what } = describe(kind, events, topics);
   const isGroupSetting = main.what === "setting" && main.of === "group";
   return {
     kind,
@@ -151,6 +149,15 @@ function isSetback(event: HistoryEvent): boolean {
     default:
       return false;
   }
+}
+
+function describe(kind: Change["kind"], events: Events, topics: readonly string[]) {
+  if (kind === "groups") return rebalancesSummary(events);
+  if (kind === "topics") return topicsSummary(events, topics);
+  const [first, ready] = events;
+  if (kind !== "nodes" || ready === undefined) return summaryOf(events);
+  const what = `started, and was serving clients after ${spanText(ready.atMs - first!.atMs)}`;
+  return { about: subjectOf(ready), what };
 }
 
 function topicsSummary(events: Events, topics: readonly string[]): ReturnType<typeof summaryOf> {

@@ -28,3 +28,17 @@ export function sampleAt(curves: Curves | undefined, name: CurveName, atMs: numb
   const stepsBack = Math.max(0, Math.ceil((curves.untilMs - atMs) / stepMsOf(curves.span)));
   return curves.values[name]?.at(-1 - stepsBack) ?? null;
 }
+
+/** Returns only the last `steps` values of each series. */
+export function latest(curves: Curves, steps: number): Curves {
+  const values = Object.entries(curves.values).map(([name, all]) => [name, all.slice(-steps)]);
+  return { ...curves, values: Object.fromEntries(values) };
+}
+
+/** Returns the lag's growth in records per second, or null if it has fewer than two samples. */
+export function lagGrowthOf(curves: Curves | undefined): number | null {
+  const lag = curves?.values.lag ?? [];
+  const [first, last] = [lag.findIndex((each) => each !== null), lag.findLastIndex((each) => each !== null)];
+  if (curves === undefined || first === last) return null;
+  return (1_000 * (lag[last]! - lag[first]!)) / ((last - first) * stepMsOf(curves.span));
+}

@@ -6,7 +6,7 @@ import type { GroupAssigned, HistoryEvent } from "../../protocol/src/kafka/histo
 import { changesOf } from "../../src/reports/changes.ts";
 import type { ClusterHealth } from "../../src/reports/health.ts";
 import { groupAt, nodesAt, settingsAt } from "../../src/reports/past-state.ts";
-import { sampleAt } from "../../src/reports/series.ts";
+import { lagGrowthOf, latest, sampleAt } from "../../src/reports/series.ts";
 import { verdictOf } from "../../src/reports/verdict.ts";
 import { NO_LEADER } from "../../src/reports/voters.ts";
 import { RecentChanges } from "../../src/rest/routes/history/recent-changes.ts";
@@ -68,6 +68,14 @@ describe("changes", () => {
     );
   });
 
+  it("merges a node's start with its readiness", () => {
+    const node = (atMs: number, is: "away" | "starting" | "serving"): HistoryEvent => ({ what: "node", node: 2, is, atMs });
+    assert.deepEqual(linesOf([node(1, "away"), node(1_000, "starting"), node(3_000, "serving")]), [
+      "warn node 2: unavailable: clients are sent to other nodes",
+      "info node 2: started, and was serving clients after 2 s",
+    ]);
+  });
+
   it("merges rebalances in quick succession", () => {
     assert.deepEqual(
       linesOf([
@@ -89,9 +97,9 @@ describe("changes", () => {
     const recent = new RecentChanges(0, false);
     const settings = (from: number) =>
       Array.from({ length: 1_500 }, (_, at) => set(from + at, "a", null, "1"));
-    assert.equal(recent.add(settings(1)).length, 1_500);
-    assert.equal(recent.add(settings(1_101)).length, 1_100);
-    recent.add([set(9_000, "a", null, "1")]);
+    assert.equal(recent.add(settings(1), 1_101).length, 1_500);
+    assert.equal(recent.add(settings(1_101), 9_000).length, 1_100);
+    recent.add([set(9_000, "a", null, "1")], 9_000);
     const { changes, isCut, completeSinceMs } = recent.read();
     assert.deepEqual([changes.length, isCut, completeSinceMs], [2_001, true, 601]);
   });
@@ -166,6 +174,11 @@ describe("past states", () => {
       [null, 2, 3, 3],
     );
   });
+});
+
+it("measures the growth of the lag over its latest samples", () => {
+  const curves = { span: "hour", untilMs: 0, values: { lag: [900, null, 100, 150, 300, null] } } as const;
+  assert.deepEqual([5, 2].map((steps) => lagGrowthOf(latest(curves, steps))), [10, null]);
 });
 
 it("sums up the health with the worst problem first", () => {

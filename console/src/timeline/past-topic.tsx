@@ -17,7 +17,7 @@ import {
   visibleText,
 } from "../kit/index.ts";
 import { ChangeTable } from "../screens/history/change-table.tsx";
-import { Gap, isLacking, partitionColumns, PastHeader, pastQuery } from "./past.tsx";
+import { Gap, isLacking, originColumns, partitionColumns, PastHeader, pastQuery } from "./past.tsx";
 
 type Props = { readonly data: GofkaTopicMoment };
 
@@ -94,7 +94,7 @@ function Partitions({ data }: Props) {
       label="Partitions"
       rows={data.partitions}
       rowKey={(each) => each.partition_id}
-      columns={partitionColumns}
+      columns={[...partitionColumns, ...originColumns("Leader since")]}
       empty={
         <Empty icon="clock" title="No partitions at this moment">
           Pick a moment after the topic's creation.

@@ -30,7 +30,7 @@ export function PastHeader({
   return (
     <PageHeader
       title={title}
-      actions={<Button onClick={() => setMoment(null)}>Return to the present</Button>}
+      actions={<span class="hide-small"><Button onClick={() => setMoment(null)}>Return to the present</Button></span>}
     >
       <span class="dim">
         as it was at{" "}
@@ -108,7 +108,7 @@ function InSync({ partition }: { readonly partition: PastPartition }) {
   return (
     <>
       {replicas.filter((id) => inSync.includes(id)).join(", ")}{" "}
-      {missing.length > 0 && <Tag tone="warn">not {missing.join(", ")}</Tag>}
+      {missing.length > 0 && <Tag tone="warn">without {missing.join(", ")}</Tag>}
     </>
   );
 }
@@ -135,5 +135,4 @@ export const partitionColumns: readonly Column<PastPartition>[] = [
     isOptional: true,
     cell: (each) => each.replica_ids.join(", "),
   },
-  ...originColumns("Leader since"),
 ];

@@ -2,7 +2,7 @@
 
 import { useLayoutEffect, useState } from "preact/hooks";
 import type { TimelineMark } from "../api/operations.ts";
-import { formatTime, setMoment, visibleText } from "../kit/index.ts";
+import { formatTime, fromInputTime, setMoment, toInputTime, visibleText } from "../kit/index.ts";
 
 export type Period = {
   readonly fromMs: number;
@@ -23,6 +23,9 @@ type Props = {
 
 /** A pointer within this distance of a mark picks the mark's time. */
 const SNAP_PX = 4;
+const HOUR_MS = 3_600_000;
+const TICK_STEPS_MS = [1, 3, 10, 60, 240, 1_440].map((minutes) => minutes * 60_000);
+const TICKS_MAX = 7;
 const KEY_STEPS = 100;
 /** The page follows the handle once it has rested this long, since each moment costs a search. */
 const REST_MS = 120;
@@ -54,6 +57,24 @@ function describe(ms: number | null, { marks }: Period): string {
   if (mark === undefined) return ms === null ? "Now" : formatTime(ms);
   const more = mark.count > 1 ? ` (and ${mark.count - 1} more)` : "";
   return `${formatTime(ms)} · ${visibleText(mark.sentence)}${more}`;
+}
+
+/** Returns round times in the chosen zone, except those too close to an end for their label. */
+function ticksOf({ fromMs, toMs }: Period): number[] {
+  const spanMs = toMs - fromMs;
+  const stepMs = TICK_STEPS_MS.find((each) => spanMs / each <= TICKS_MAX) ?? spanMs;
+  const midnightMs = fromInputTime(`${toInputTime(fromMs).slice(0, "2026-01-31".length)}T00:00`);
+  const firstMs = midnightMs + Math.ceil((fromMs - midnightMs) / stepMs) * stepMs;
+  return Array.from({ length: TICKS_MAX + 1 }, (_, at) => firstMs + at * stepMs).filter(
+    (ms) => ms > fromMs + spanMs / 30 && ms < toMs - spanMs / 30,
+  );
+}
+
+/** Shows the day if the period is longer than one, and the time otherwise. */
+function tickText(ms: number, { fromMs, toMs }: Period): string {
+  // The extra hour keeps the day right after the clocks were set back.
+  if (toMs - fromMs > 24 * HOUR_MS) return toInputTime(ms + HOUR_MS).split("T")[0]!;
+  return toInputTime(ms, "minutes").split("T")[1]!;
 }
 
 export function Track({ period, atMs, onStep }: Props) {
@@ -106,10 +127,8 @@ export function Track({ period, atMs, onStep }: Props) {
         <i key={at_ms} data-tone={severity} style={{ left: percentOf(at_ms) }} />
       ))}
       <span class="timeline-handle" style={{ left: percentOf(shown) }} />
-      {[0, 1, 2, 3].map((quarter) => (
-        <span key={quarter} class="timeline-tick" style={{ left: `${25 * quarter}%` }}>
-          {formatTime(fromMs + (quarter * (toMs - fromMs)) / 4, "minutes")}
-        </span>
+      {ticksOf(period).map((ms) => (
+        <span key={ms} class="timeline-tick" style={{ left: percentOf(ms) }}>{tickText(ms, period)}</span>
       ))}
       <span
         class="timeline-tip"

@@ -23,6 +23,8 @@ export type HistoryQuery = {
   readonly total?: boolean;
   /** Also returns the last assignment of `group` at or before `toMs`. */
   readonly assignment?: boolean;
+  /** Also returns `nowMs`, from which a client that polls can continue. */
+  readonly clock?: boolean;
 };
 
 export type HistoryFound = {
@@ -38,6 +40,8 @@ export type HistoryFound = {
   readonly assignment?: GroupAssigned;
   /** Time of the oldest recorded assignment of any group. Absent if not requested, or if there's none. */
   readonly assignmentsSinceMs?: number;
+  /** The node's time when it began to search; of several nodes, the earliest. Only on request. */
+  readonly nowMs?: number;
 };
 
 const fields = {
@@ -51,6 +55,7 @@ const fields = {
   kinds: "object",
   total: "boolean",
   assignment: "boolean",
+  clock: "boolean",
 } as const;
 
 const QUERY_BYTES_MAX = 64 * 1024;

@@ -122,9 +122,10 @@ export class History implements Handlers<Self> {
   }
 
   *#search(query: HistoryQuery): Routine<HistoryFound> {
+    const clock = query.clock === true && { nowMs: this.#environment.wallMs() };
     const found = yield* this.#events.find(eventSearch(query));
     const curves = yield* this.#curves(query);
-    return { ...found, ...(curves && { curves }), ...(yield* this.#assignment(query)) };
+    return { ...found, ...clock, ...(curves && { curves }), ...(yield* this.#assignment(query)) };
   }
 
   *#assignment({

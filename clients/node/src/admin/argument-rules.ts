@@ -161,6 +161,7 @@ const rules = {
     kinds: listOf(oneOf(...Object.keys(happenings))),
     total: aFlag,
     assignment: aFlag,
+    clock: aFlag,
   },
   describeTopics: { topics: texts },
   fetchGroupOffsets: { groupIds: needed(texts) },

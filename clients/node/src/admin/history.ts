@@ -54,7 +54,9 @@ export async function findHistory(
     .flatMap((found) => found.assignment ?? [])
     .sort((a, b) => b.atMs - a.atMs);
   const assignedSince = replies.flatMap(({ assignmentsSinceMs }) => assignmentsSinceMs ?? []);
+  const clocks = replies.flatMap(({ nowMs }) => nowMs ?? []);
   return {
+    ...(clocks.length > 0 && { nowMs: Math.min(...clocks) }),
     ...(curves !== undefined && { curves }),
     ...(assignment !== undefined && { assignment }),
     ...(assignedSince.length > 0 && { assignmentsSinceMs: Math.min(...assignedSince) }),

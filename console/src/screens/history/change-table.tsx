@@ -20,7 +20,7 @@ import {
   useParameter,
   visibleText,
 } from "../../kit/index.ts";
-import { ChangeDetail, SeverityMark, Subject } from "./change.tsx";
+import { ChangeDetail, Sentence, SeverityMark } from "./change.tsx";
 
 export type ChangeFilter = Pick<
   ParametersOf<"listChanges">,
@@ -50,21 +50,11 @@ function columnsFor(changes: readonly Change[]): readonly Column<Change>[] {
         </span>
       ),
     },
-    {
-      title: "Subject",
-      width: 130,
-      grow: 2,
-      cell: (change) => (
-        <>
-          <SeverityMark severity={change.severity} /> <Subject change={change} />
-        </>
-      ),
-    },
-    { title: "Change", width: 240, grow: 5, cell: ({ sentence }) => text(sentence) },
+    { title: "Change", width: 190, grow: 3, cell: (change) => <><SeverityMark severity={change.severity} /> <Sentence change={change} /></> },
     {
       title: "Cause",
-      width: 260,
-      grow: 3,
+      width: 300,
+      grow: 0,
       isOptional: true,
       cell: ({ because, by }) => <span class="dim">{text(because ?? by)}</span>,
     },
@@ -142,7 +132,7 @@ export function ChangeTable({ filter, actions, hasSummary = false }: Props) {
         columns={columnsFor(list.loadedRows)}
         detail={(change) => <ChangeDetail change={change} />}
         actions={
-          <>
+          <div class="row">
             {actions}
             <SelectField
               label="Kind of change"
@@ -151,7 +141,7 @@ export function ChangeTable({ filter, actions, hasSummary = false }: Props) {
               onChange={setType}
               options={types}
             />
-          </>
+          </div>
         }
         empty={
           <Empty

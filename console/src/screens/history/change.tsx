@@ -37,9 +37,14 @@ export function SeverityMark({ severity }: Pick<Change, "severity">) {
   );
 }
 
-export function Subject({ change }: { readonly change: Change }) {
+function Subject({ change }: { readonly change: Change }) {
   const isName = (change.topic_name ?? change.consumer_group_id) !== null;
   return isName ? <Name>{change.subject}</Name> : <>{change.subject}</>;
+}
+
+export function Sentence({ change }: { readonly change: Change }) {
+  const sentence = visibleText(change.sentence);
+  return <><b class="history-subject"><Subject change={change} /></b> <bdi title={sentence}>{sentence}</bdi></>;
 }
 
 /** Each time is a link to that moment. */
@@ -56,13 +61,10 @@ export function ChangeList({ changes }: { readonly changes: readonly Change[] })
             <Time ms={change.to_ms} />
           </a>
           <SeverityMark severity={change.severity} />
-          <p>
-            <b>
-              <Subject change={change} />
-            </b>{" "}
-            <bdi>{visibleText(change.sentence)}</bdi>
-            {change.because !== null && <bdi class="dim"> · {visibleText(change.because)}</bdi>}
-          </p>
+          <div>
+            <p><Sentence change={change} /></p>
+            {change.because !== null && <p class="dim small">{visibleText(asSentence(change.because))}</p>}
+          </div>
         </li>
       ))}
     </ol>

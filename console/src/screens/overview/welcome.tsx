@@ -61,7 +61,7 @@ export function Welcome({ servers }: { readonly servers: string }) {
   const option = /^(?:127\.0\.0\.1|localhost):9092$/.test(first!)
     ? ""
     : ` --bootstrap-server ${first!}`;
-  const setting = `bootstrap.servers=${servers}`;
+  const setting = `bootstrap.servers=${first!}`;
   return (
     <section class="panel overview-welcome" aria-labelledby="welcome">
       <header>

@@ -68,20 +68,25 @@ const coverage = {
   }),
 };
 
-/** The unfiltered newest changes come from the caller's cache. Other queries search the nodes. */
+/** Answers from the caller's cache of the newest changes. Returns undefined if they don't suffice. */
+async function cachedChanges(caller: Caller, { fromMs = 0, toMs = Infinity }: HistoryQuery) {
+  const { recent, missingNodes: missing } = await caller.state(Watcher).poll();
+  if (recent === null) throw noHistory();
+  const { changes, completeSinceMs, isCut } = recent.read();
+  const startMs = isCut ? (completeSinceMs ?? Infinity) : 0;
+  if (toMs < startMs || changes.some((change) => change.fromMs <= toMs && toMs < change.toMs)) return undefined;
+  return {
+    changes: changes.filter((change) => change.toMs >= fromMs && change.toMs <= toMs),
+    complete_since_ms: completeSinceMs,
+    is_cut: startMs > fromMs,
+    missing_broker_ids: missing,
+  };
+}
+
 async function findChanges(caller: Caller, query: HistoryQuery, showsInternal: boolean) {
-  const { topic, group, node, fromMs = 0, toMs } = query;
-  if ((topic ?? group ?? node ?? toMs) === undefined && !showsInternal) {
-    const { recent, missingNodes: missing } = await caller.state(Watcher).poll();
-    if (recent === null) throw noHistory();
-    const { changes, completeSinceMs, isCut } = recent.read();
-    return {
-      changes: changes.filter((change) => change.toMs >= fromMs),
-      complete_since_ms: completeSinceMs,
-      is_cut: isCut && (completeSinceMs ?? Infinity) > fromMs,
-      missing_broker_ids: missing,
-    };
-  }
+  const isPlain = (query.topic ?? query.group ?? query.node) === undefined && !showsInternal;
+  const cached = isPlain ? await cachedChanges(caller, query) : undefined;
+  if (cached !== undefined) return cached;
   const history = await askHistory(caller.admin, query);
   return {
     changes: changesOf(history.events.filter((event) => showsInternal || !isInternal(event))),

@@ -2,8 +2,9 @@
 
 import Type from "typebox";
 import type { Static } from "typebox";
-import { isKeepingUp, lagSentences, readRateOf } from "../../../reports/group-explanation.ts";
+import { isKeepingUp, readRateOf } from "../../../reports/group-explanation.ts";
 import type { Curves } from "../../../reports/series.ts";
+import { lagGrowthOf, latest } from "../../../reports/series.ts";
 import { counted } from "../../../reports/text.ts";
 import type { Facts } from "../../catalog/facts.ts";
 import type { GroupLag } from "../../catalog/group-facts.ts";
@@ -11,6 +12,8 @@ import { nullable } from "../../schemas.ts";
 import { values } from "./series.ts";
 
 const CANDIDATES_MAX = 8;
+/** Five minutes. */
+const RECENT_STEPS = 30;
 const SHOWN_MAX = 5;
 const TOPICS_NAMED_MAX = 5;
 
@@ -23,7 +26,7 @@ export const LaggingGroup = Type.Object(
     member_count: Type.Integer(),
     lag: Type.Integer(),
     backlog_ms: nullable(
-      Type.Integer({ description: "Time to read the lag at the last hour's average rate." }),
+      Type.Integer({ description: "Time to read the lag at the rate of the last five minutes." }),
     ),
     lag_series: values("The lag of the last hour, oldest first. Empty on Apache Kafka."),
     reason: Type.String(),
@@ -45,17 +48,18 @@ export async function laggingGroups(
   const rows = await Promise.all(
     ids.map(async (id) => {
       const [group, curves] = [lags.known.values.get(id), await curvesOf(id)];
+      const recent = curves && latest(curves, RECENT_STEPS);
       const lag = group?.lag ?? 0;
       if (group === undefined || lag === 0) return [];
-      if (group.members > 0 && curves !== undefined && isKeepingUp(lag, curves)) return [];
-      const rate = group.members === 0 || curves === undefined ? 0 : readRateOf(curves);
+      if (group.members > 0 && recent !== undefined && isKeepingUp(lag, recent)) return [];
+      const rate = group.members === 0 || recent === undefined ? 0 : readRateOf(recent);
       const topics = group.topics.filter((each) => (each.lag ?? 0) > 0).slice(0, TOPICS_NAMED_MAX);
       return {
         ...{ consumer_group_id: id, member_count: group.members, lag },
         topic_names: topics.map(({ topic }) => topic),
         backlog_ms: rate > 0 ? Math.round((1_000 * lag) / rate) : null,
         lag_series: [...(curves?.values.lag ?? [])],
-        reason: reasonOf(group, curves),
+        reason: reasonOf(group, recent),
       };
     }),
   );
@@ -63,11 +67,15 @@ export async function laggingGroups(
 }
 
 function reasonOf({ members, state, partitions }: GroupLag, curves: Curves | undefined): string {
-  if (members === 0) return "It has no members, so nothing is being read. Start a consumer.";
-  if (state !== "Stable") return "It is rebalancing, which pauses some or all of its partitions.";
-  const read = members === 1 ? "reads" : "read";
-  return (
-    lagSentences(curves)[0] ??
-    `${counted(members, "member")} ${read} ${counted(partitions, "partition")}.`
-  );
+  if (members === 0) return "It has no members. Start a consumer.";
+  if (state !== "Stable") return "It's rebalancing, which pauses partitions.";
+  const growth = lagGrowthOf(curves);
+  if (curves === undefined || growth === null) {
+    return `${counted(members, "member")} ${members === 1 ? "reads" : "read"} ${counted(partitions, "partition")}.`;
+  }
+  const rate = (perSecond: number): string => perSecond.toLocaleString("en-US", { maximumSignificantDigits: 3 });
+  const read = readRateOf(curves);
+  if (read === 0) return "It commits no offsets. Check whether it's stuck.";
+  if (growth > 0) return `It reads ${rate(read)} records/s, but ${rate(read + growth)} arrive. Add consumers.`;
+  return growth < 0 ? `It's catching up by ${rate(-growth)} records/s.` : "Its lag is steady.";
 }

@@ -39,7 +39,7 @@ const query = { at_ms: Long };
 const Ids = Type.Array(Type.Integer());
 /** The change that led to a state. */
 const origin = {
-  since_ms: nullable(Type.Integer({ description: "Null if it predates the history." })),
+  since_ms: nullable(Type.Integer({ description: "Null if that change isn't known." })),
   because: nullable(Type.String()),
 };
 

@@ -52,6 +52,7 @@ const Overview = Type.Object(
     serving_broker_count: Count,
     topic_count: Type.Integer({ description: "Without internal topics." }),
     partition_count: Type.Integer({ description: "Without internal topics." }),
+    internal_partition_count: Count,
     group_count: nullable(Count),
     stored_bytes: nullable(
       Type.Integer({ description: "Size of all replicas. Null while loading or hidden." }),
@@ -122,6 +123,7 @@ class Overviews {
     const mayDescribeCluster = operations.includes(AclOperationTypes.DESCRIBE);
     const topics = [...known.values.values()];
     const own = topics.filter(({ isInternal }) => !isInternal);
+    const partitionCount = own.reduce((sum, { partitions }) => sum + partitions.length, 0);
     const curvesOf = async (group: string) =>
       recent === null ? undefined : await this.#curvesOf(group);
     const [health, { hidden, ...groups }, sizes] = await Promise.all([
@@ -148,7 +150,8 @@ class Overviews {
       broker_count: health.brokers + health.down.length + health.silent.length,
       serving_broker_count: health.brokers,
       topic_count: own.length,
-      partition_count: own.reduce((sum, { partitions }) => sum + partitions.length, 0),
+      partition_count: partitionCount,
+      internal_partition_count: health.partitions - partitionCount,
       stored_bytes:
         sizes === undefined || sizes.asOfMs === null
           ? null

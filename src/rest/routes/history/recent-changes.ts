@@ -6,16 +6,13 @@ import type { Change } from "../../../reports/changes.ts";
 import { changesOf } from "../../../reports/changes.ts";
 import { isInternal } from "../../../reports/event-sentences.ts";
 
-/** An event can arrive this long after a newer one, since the nodes' clocks differ. */
-export const OVERLAP_MS = 5_000;
 const OPEN_EVENTS_MAX = 1_000;
 const CHANGES_MAX = 2_000;
 
 export class RecentChanges {
   #completeSinceMs: number | null;
   #isCut: boolean;
-  #newestMs = 0;
-  /** The events within the overlap, by their JSON. */
+  /** Times of the events that the next batch may repeat, by their JSON. */
   readonly #seen = new Map<string, number>();
   /** Changes that later events can no longer join. */
   #closed: readonly Change[] = [];
@@ -27,28 +24,19 @@ export class RecentChanges {
     this.#isCut = isCut;
   }
 
-  /** Time of the newest event. */
-  get newestMs(): number {
-    return this.#newestMs;
-  }
-
   /** The changes, oldest first. Internal topics are left out. */
   read() {
     this.#all ??= [...this.#closed, ...changesOf(this.#open)];
     return { changes: this.#all, completeSinceMs: this.#completeSinceMs, isCut: this.#isCut };
   }
 
-  /** Returns the events that are new. */
-  add(events: readonly HistoryEvent[]): readonly HistoryEvent[] {
-    const fresh = events.filter(
-      (event) => this.#seen.size === 0 || !this.#seen.has(JSON.stringify(event)),
-    );
+  /** Returns the events that are new. The next batch may repeat those from `nextMs` on. */
+  add(events: readonly HistoryEvent[], nextMs: number): readonly HistoryEvent[] {
+    const seen = this.#seen;
+    const fresh = events.filter((event) => seen.size === 0 || !seen.has(JSON.stringify(event)));
+    for (const [key, atMs] of seen) if (atMs < nextMs) seen.delete(key);
+    for (const event of fresh) if (event.atMs >= nextMs) seen.set(JSON.stringify(event), event.atMs);
     if (fresh.length === 0) return fresh;
-    this.#newestMs = Math.max(this.#newestMs, fresh.at(-1)!.atMs);
-    const oldestMs = this.#newestMs - OVERLAP_MS;
-    for (const [key, atMs] of this.#seen) if (atMs < oldestMs) this.#seen.delete(key);
-    for (const event of fresh)
-      if (event.atMs >= oldestMs) this.#seen.set(JSON.stringify(event), event.atMs);
     if (!this.#isCut) this.#completeSinceMs ??= fresh[0]!.atMs;
     if (this.#open.length > OPEN_EVENTS_MAX) this.#close();
     this.#open = [...this.#open, ...fresh.filter((event) => !isInternal(event))].sort(

@@ -7,13 +7,13 @@ import type {
   HistoryEvent,
   KafkaAdmin,
 } from "../../../../clients/node/src/index.ts";
-import { monotonicMs } from "../../../../protocol/src/base/timers.ts";
+import { monotonicMs, wallMs } from "../../../../protocol/src/base/timers.ts";
 import { kindOf } from "../../../reports/changes.ts";
 import type { Caller } from "../../caller.ts";
 import { Catalog } from "../../catalog/catalog.ts";
 import { ApiError } from "../../errors.ts";
 import { findHistory, NODE_TIMEOUT_MS } from "./ask-history.ts";
-import { OVERLAP_MS, RecentChanges } from "./recent-changes.ts";
+import { RecentChanges } from "./recent-changes.ts";
 
 export const areas = ["topics", "groups", "nodes", "settings"] as const;
 export type Area = (typeof areas)[number];
@@ -32,16 +32,22 @@ export type Watched = {
 const SHARED_FOR_MS = 250;
 /** A cluster without a history is asked again after this long, in case a node was only busy. */
 const NO_HISTORY_FOR_MS = 30_000;
+/** An event can be stored this long after its time, since the nodes' clocks differ. */
+const OVERLAP_MS = 5_000;
+/** A reload picks up changes of the caller's permissions. */
+const RELOAD_EVERY_MS = 300_000;
 
 export class Watcher {
   readonly #admin: KafkaAdmin;
   readonly #catalog: Catalog;
   readonly #versions = { topics: 0, groups: 0, nodes: 0, settings: 0 };
   #poll: Promise<Watched> | undefined;
-  /** This and the following times are monotonic. Infinity while a poll is running. */
+  /** This and the next two times are monotonic. Infinity while a poll is running. */
   #sharedUntilMs = 0;
   #noHistoryUntilMs = 0;
-  #lastNewsMs = 0;
+  #reloadMs = 0;
+  /** Start of the next poll's events, on the nodes' clocks. */
+  #fromMs = 0;
   #recent: RecentChanges | null = null;
   /** The brokers and the silent nodes at the last poll. */
   #brokers: string | undefined;
@@ -93,36 +99,31 @@ export class Watcher {
   #nodesChanged(): void {
     for (const area of ["nodes", "topics", "groups"] as const) this.#versions[area] += 1;
     this.#catalog.topics.clear();
-    this.#recent = null;
+    this.#reloadMs = 0;
   }
 
   async #readHistory(): Promise<void> {
-    const known = this.#recent;
-    const isQuiet = monotonicMs() - this.#lastNewsMs > OVERLAP_MS;
-    const fromMs = known === null ? 0 : known.newestMs + (isQuiet ? 1 : -OVERLAP_MS);
-    const history = await findHistory(this.#openAdmin, { fromMs });
+    const isReload = this.#recent === null || monotonicMs() >= this.#reloadMs;
+    const fromMs = isReload ? 0 : this.#fromMs;
+    const history = await findHistory(this.#openAdmin, { fromMs, clock: true });
     if (history === null) {
       this.#recent = null;
       this.#noHistoryUntilMs = monotonicMs() + NO_HISTORY_FOR_MS;
       return;
     }
-    const hasNodeReturned = this.#silent.some((nodeId) => !history.silent.includes(nodeId));
-    this.#silent = history.silent;
-    if (known !== null && hasNodeReturned) {
-      this.#nodesChanged();
-      return await this.#readHistory();
+    // The newest event can't mark the position: the caller may be unable to see the later ones.
+    const nextMs = Math.max(this.#fromMs, (history.nowMs ?? wallMs()) - OVERLAP_MS);
+    const latest = history.events.filter(({ atMs }) => atMs >= this.#fromMs);
+    for (const event of this.#recent?.add(latest, nextMs) ?? []) this.#note(event);
+    this.#fromMs = nextMs;
+    if (isReload || history.isCut) {
+      this.#recent = new RecentChanges(history.completeSinceMs, history.isCut);
+      this.#recent.add(history.events, nextMs);
+      this.#reloadMs = monotonicMs() + RELOAD_EVERY_MS;
     }
-    const recent =
-      known === null || history.isCut
-        ? new RecentChanges(history.completeSinceMs, history.isCut)
-        : known;
-    const fresh = recent.add(history.events);
-    const isNews =
-      fresh.length > 0 && (known === null || recent === known || recent.newestMs > known.newestMs);
-    this.#recent = recent;
-    if (!isNews) return;
-    this.#lastNewsMs = monotonicMs();
-    if (known !== null) for (const event of fresh) this.#note(event);
+    const hasNodeReturned = this.#silent.some((nodeId) => !history.silent.includes(nodeId));
+    if (hasNodeReturned && !isReload) this.#nodesChanged();
+    this.#silent = history.silent;
   }
 
   #note(event: HistoryEvent): void {
