@@ -36,6 +36,8 @@ const lists: Readonly<Record<string, (n: number) => string>> = {
   overview: () => "/overview",
   timeline: () => "/timeline",
   history: () => `/history?page_size=${PAGE_SIZE}`,
+  "past cluster": () => `/moment?at_ms=${Date.now() - 1_000}`,
+  "past topic": (n) => `/topics/${topicOf(n)}/moment?at_ms=${Date.now() - 1_000}`,
   nodes: () => "/node-summaries",
   reassignments: () => "/reassignments",
   transactions: () => "/transactions",
@@ -76,11 +78,15 @@ async function measureLists(node: LargeCluster, base: string): Promise<void> {
   console.table(rows);
 }
 
-/** Returns the node's share of a core in percent, while a page polls `url`. */
-async function cpuOf(node: LargeCluster, forSeconds: number, url?: string): Promise<number> {
+/** Returns the node's share of a core in percent, while a page polls `urls`. */
+async function cpuOf(
+  node: LargeCluster,
+  forSeconds: number,
+  urls: readonly string[] = [],
+): Promise<number> {
   const [startMs, cpuBefore] = [performance.now(), node.usage().cpuSeconds];
   while (performance.now() - startMs < forSeconds * 1000) {
-    await Promise.all([sleep(POLL_MS), url && timeOf(url)]);
+    await Promise.all([sleep(POLL_MS), ...urls.map(timeOf)]);
   }
   return ((node.usage().cpuSeconds - cpuBefore) * 100_000) / (performance.now() - startMs);
 }
@@ -97,7 +103,15 @@ try {
   console.log(`no console: ${idle.toFixed(2)}% of a core`);
   for (const [name, path] of Object.entries(pages)) {
     if (chosen.length > 0 && !chosen.includes(name)) continue;
-    const open = await cpuOf(node, seconds, base + path);
+    // Every page also shows the timeline, and listens for change notices.
+    const paths = [path, "/timeline", ...(name === "overview" ? ["/series"] : [])];
+    const notices = await fetch(`${base}/events`);
+    const open = await cpuOf(
+      node,
+      seconds,
+      paths.map((each) => base + each),
+    );
+    await notices.body!.cancel();
     console.log(`${name} page open: ${open.toFixed(2)}%, or ${(open - idle).toFixed(2)}% more`);
   }
   console.log(`peak memory of the node: ${Math.round(node.usage().residentPeakMiB)} MiB`);

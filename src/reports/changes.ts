@@ -71,7 +71,8 @@ function isCreation(event: HistoryEvent): boolean {
 /** Events with the same key form a run. Returns undefined for events that `byCause` groups. */
 function runKeyOf(event: HistoryEvent, creations: ReadonlySet<unknown>): string | undefined {
   if (event.what === "rebalance" || event.what === "shared") return `group ${event.group}`;
-  if (event.what === "node" && (event.is === "starting" || event.is === "serving")) return `start ${event.node}`;
+  if (event.what === "node" && (event.is === "starting" || event.is === "serving"))
+    return `start ${event.node}`;
   if (event.what === "partitions" && event.leader[1] === null) return `deleted ${event.by}`;
   // A new topic's settings are part of its creation.
   const isOfNewTopic =

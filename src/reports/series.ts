@@ -38,7 +38,10 @@ export function latest(curves: Curves, steps: number): Curves {
 /** Returns the lag's growth in records per second, or null if it has fewer than two samples. */
 export function lagGrowthOf(curves: Curves | undefined): number | null {
   const lag = curves?.values.lag ?? [];
-  const [first, last] = [lag.findIndex((each) => each !== null), lag.findLastIndex((each) => each !== null)];
+  const [first, last] = [
+    lag.findIndex((each) => each !== null),
+    lag.findLastIndex((each) => each !== null),
+  ];
   if (curves === undefined || first === last) return null;
   return (1_000 * (lag[last]! - lag[first]!)) / ((last - first) * stepMsOf(curves.span));
 }

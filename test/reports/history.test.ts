@@ -69,7 +69,12 @@ describe("changes", () => {
   });
 
   it("merges a node's start with its readiness", () => {
-    const node = (atMs: number, is: "away" | "starting" | "serving"): HistoryEvent => ({ what: "node", node: 2, is, atMs });
+    const node = (atMs: number, is: "away" | "starting" | "serving"): HistoryEvent => ({
+      what: "node",
+      node: 2,
+      is,
+      atMs,
+    });
     assert.deepEqual(linesOf([node(1, "away"), node(1_000, "starting"), node(3_000, "serving")]), [
       "warn node 2: unavailable: clients are sent to other nodes",
       "info node 2: started, and was serving clients after 2 s",
@@ -177,8 +182,15 @@ describe("past states", () => {
 });
 
 it("measures the growth of the lag over its latest samples", () => {
-  const curves = { span: "hour", untilMs: 0, values: { lag: [900, null, 100, 150, 300, null] } } as const;
-  assert.deepEqual([5, 2].map((steps) => lagGrowthOf(latest(curves, steps))), [10, null]);
+  const curves = {
+    span: "hour",
+    untilMs: 0,
+    values: { lag: [900, null, 100, 150, 300, null] },
+  } as const;
+  assert.deepEqual(
+    [5, 2].map((steps) => lagGrowthOf(latest(curves, steps))),
+    [10, null],
+  );
 });
 
 it("sums up the health with the worst problem first", () => {

@@ -228,6 +228,6 @@ describe("history routes", () => {
       (await admin.describeHistory({ group: "consumer", assignment: true }))!.assignment,
       undefined,
     );
-    assert.doesNotMatch(JSON.stringify(await changes(`to_ms=${to_ms}`)), /secret|ANONYMOUS/);
+    assert.doesNotMatch(JSON.stringify(await changes("include_internal=true")), /secret|ANONYMOUS/);
   });
 });

@@ -30,7 +30,11 @@ export function PastHeader({
   return (
     <PageHeader
       title={title}
-      actions={<span class="hide-small"><Button onClick={() => setMoment(null)}>Return to the present</Button></span>}
+      actions={
+        <span class="hide-small">
+          <Button onClick={() => setMoment(null)}>Return to the present</Button>
+        </span>
+      }
     >
       <span class="dim">
         as it was at{" "}

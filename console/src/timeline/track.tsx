@@ -128,7 +128,9 @@ export function Track({ period, atMs, onStep }: Props) {
       ))}
       <span class="timeline-handle" style={{ left: percentOf(shown) }} />
       {ticksOf(period).map((ms) => (
-        <span key={ms} class="timeline-tick" style={{ left: percentOf(ms) }}>{tickText(ms, period)}</span>
+        <span key={ms} class="timeline-tick" style={{ left: percentOf(ms) }}>
+          {tickText(ms, period)}
+        </span>
       ))}
       <span
         class="timeline-tip"

@@ -50,7 +50,16 @@ function columnsFor(changes: readonly Change[]): readonly Column<Change>[] {
         </span>
       ),
     },
-    { title: "Change", width: 190, grow: 3, cell: (change) => <><SeverityMark severity={change.severity} /> <Sentence change={change} /></> },
+    {
+      title: "Change",
+      width: 190,
+      grow: 3,
+      cell: (change) => (
+        <>
+          <SeverityMark severity={change.severity} /> <Sentence change={change} />
+        </>
+      ),
+    },
     {
       title: "Cause",
       width: 300,

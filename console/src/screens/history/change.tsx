@@ -44,7 +44,14 @@ function Subject({ change }: { readonly change: Change }) {
 
 export function Sentence({ change }: { readonly change: Change }) {
   const sentence = visibleText(change.sentence);
-  return <><b class="history-subject"><Subject change={change} /></b> <bdi title={sentence}>{sentence}</bdi></>;
+  return (
+    <>
+      <b class="history-subject">
+        <Subject change={change} />
+      </b>{" "}
+      <bdi title={sentence}>{sentence}</bdi>
+    </>
+  );
 }
 
 /** Each time is a link to that moment. */
@@ -62,8 +69,12 @@ export function ChangeList({ changes }: { readonly changes: readonly Change[] })
           </a>
           <SeverityMark severity={change.severity} />
           <div>
-            <p><Sentence change={change} /></p>
-            {change.because !== null && <p class="dim small">{visibleText(asSentence(change.because))}</p>}
+            <p>
+              <Sentence change={change} />
+            </p>
+            {change.because !== null && (
+              <p class="dim small">{visibleText(asSentence(change.because))}</p>
+            )}
           </div>
         </li>
       ))}

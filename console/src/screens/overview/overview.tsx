@@ -89,7 +89,7 @@ function Figures({ overview, hasSeries }: Props & { readonly hasSeries: boolean 
       </Fact>
       <Fact label="Topics" value={link("topics", overview.topic_count, "topic")}>
         {formatCount(overview.partition_count, "partition")}
-{overview.status !== "ok" && internal > 0 && `, and ${formatNumber(internal)} internal`}
+        {overview.status !== "ok" && internal > 0 && `, and ${formatNumber(internal)} internal`}
       </Fact>
       <Fact label="Groups" value={link("groups", overview.group_count, "group")}>
         {lagging === null
@@ -113,12 +113,46 @@ function Figures({ overview, hasSeries }: Props & { readonly hasSeries: boolean 
 /** Leaves out the columns that need time series if there are none, as on Apache Kafka. */
 function laggingColumns(groups: readonly LaggingGroup[]): readonly Column<LaggingGroup>[] {
   const columns: readonly (Column<LaggingGroup> | false)[] = [
-    { title: "Group", cell: ({ consumer_group_id: id }) => <a href={href(["groups", id])}><Name>{id}</Name></a> },
+    {
+      title: "Group",
+      cell: ({ consumer_group_id: id }) => (
+        <a href={href(["groups", id])}>
+          <Name>{id}</Name>
+        </a>
+      ),
+    },
     { title: "Behind by", isNumber: true, cell: ({ lag }) => formatNumber(lag) },
-    { title: "Why", width: 340, grow: 2, isOptional: true, cell: ({ reason }) => <span class="dim" title={reason}>{reason}</span> },
-    { title: "Topics", width: 160, grow: 1, isOptional: true, cell: ({ topic_names }) => <Name>{topic_names.join(", ")}</Name> },
-    groups.some(({ backlog_ms }) => backlog_ms !== null) && { title: "Time to read", isNumber: true, isOptional: true, cell: ({ backlog_ms }) => formatDuration(backlog_ms) },
-    groups.some(({ lag_series }) => lag_series.length > 0) && { title: "Last hour", isNumber: true, width: 120, isOptional: true, cell: ({ lag_series }) => <Sparkline values={sinceFirstSample(lag_series)} tone="warn" /> },
+    {
+      title: "Why",
+      width: 340,
+      grow: 2,
+      isOptional: true,
+      cell: ({ reason }) => (
+        <span class="dim" title={reason}>
+          {reason}
+        </span>
+      ),
+    },
+    {
+      title: "Topics",
+      width: 160,
+      grow: 1,
+      isOptional: true,
+      cell: ({ topic_names }) => <Name>{topic_names.join(", ")}</Name>,
+    },
+    groups.some(({ backlog_ms }) => backlog_ms !== null) && {
+      title: "Time to read",
+      isNumber: true,
+      isOptional: true,
+      cell: ({ backlog_ms }) => formatDuration(backlog_ms),
+    },
+    groups.some(({ lag_series }) => lag_series.length > 0) && {
+      title: "Last hour",
+      isNumber: true,
+      width: 120,
+      isOptional: true,
+      cell: ({ lag_series }) => <Sparkline values={sinceFirstSample(lag_series)} tone="warn" />,
+    },
   ];
   return columns.filter((column) => column !== false);
 }

@@ -52,7 +52,7 @@ export async function askCurves(
 
 /** Returns the nodes that are down or didn't answer. Rebalances that they recorded are missing. */
 export async function missingNodes(admin: KafkaAdmin, { silent }: History): Promise<number[]> {
-  const { brokers } = await admin.describeBrokers();
+  const { brokers } = await admin.withTimeout(NODE_TIMEOUT_MS).describeBrokers();
   const down = brokers.filter(({ isFenced }) => isFenced).map(({ nodeId }) => nodeId);
   return [...new Set([...down, ...silent])].sort((a, b) => a - b);
 }

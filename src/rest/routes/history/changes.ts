@@ -74,7 +74,8 @@ async function cachedChanges(caller: Caller, { fromMs = 0, toMs = Infinity }: Hi
   if (recent === null) throw noHistory();
   const { changes, completeSinceMs, isCut } = recent.read();
   const startMs = isCut ? (completeSinceMs ?? Infinity) : 0;
-  if (toMs < startMs || changes.some((change) => change.fromMs <= toMs && toMs < change.toMs)) return undefined;
+  if (toMs < startMs || changes.some((change) => change.fromMs <= toMs && toMs < change.toMs))
+    return undefined;
   return {
     changes: changes.filter((change) => change.toMs >= fromMs && change.toMs <= toMs),
     complete_since_ms: completeSinceMs,

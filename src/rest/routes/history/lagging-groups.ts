@@ -73,9 +73,11 @@ function reasonOf({ members, state, partitions }: GroupLag, curves: Curves | und
   if (curves === undefined || growth === null) {
     return `${counted(members, "member")} ${members === 1 ? "reads" : "read"} ${counted(partitions, "partition")}.`;
   }
-  const rate = (perSecond: number): string => perSecond.toLocaleString("en-US", { maximumSignificantDigits: 3 });
+  const rate = (perSecond: number): string =>
+    perSecond.toLocaleString("en-US", { maximumSignificantDigits: 3 });
   const read = readRateOf(curves);
   if (read === 0) return "It commits no offsets. Check whether it's stuck.";
-  if (growth > 0) return `It reads ${rate(read)} records/s, but ${rate(read + growth)} arrive. Add consumers.`;
+  if (growth > 0)
+    return `It reads ${rate(read)} records/s, but ${rate(read + growth)} arrive. Add consumers.`;
   return growth < 0 ? `It's catching up by ${rate(-growth)} records/s.` : "Its lag is steady.";
 }

@@ -16,7 +16,7 @@ import { Catalog } from "../../catalog/catalog.ts";
 import { apiErrorOf } from "../../errors.ts";
 import { clusterRoute } from "../../route.ts";
 import { Long, nullable, oneOf } from "../../schemas.ts";
-import { askCurves } from "./ask-history.ts";
+import { askCurves, NODE_TIMEOUT_MS } from "./ask-history.ts";
 import { ChangeData, changeData } from "./changes.ts";
 import { LaggingGroup, laggingGroups } from "./lagging-groups.ts";
 import type { Watched } from "./watcher.ts";
@@ -115,7 +115,7 @@ class Overviews {
   close(): void {}
 
   async #build({ cluster, recent }: Watched, versions: string): Promise<Static<typeof Overview>> {
-    const { admin } = this.#caller;
+    const admin = this.#caller.admin.withTimeout(NODE_TIMEOUT_MS);
     const [operations, known] = await Promise.all([
       admin.describeClusterOperations(),
       this.#catalog.topics.all(),

@@ -9,10 +9,13 @@ import { isInternal } from "../../../reports/event-sentences.ts";
 const OPEN_EVENTS_MAX = 1_000;
 const CHANGES_MAX = 2_000;
 
+/** Leaves out the requester, which depends on the caller's current permissions. */
+const keyOf = (event: HistoryEvent): string => JSON.stringify({ ...event, by: undefined });
+
 export class RecentChanges {
   #completeSinceMs: number | null;
   #isCut: boolean;
-  /** Times of the events that the next batch may repeat, by their JSON. */
+  /** Times of the events that the next batch may repeat, by their keys. */
   readonly #seen = new Map<string, number>();
   /** Changes that later events can no longer join. */
   #closed: readonly Change[] = [];
@@ -33,9 +36,9 @@ export class RecentChanges {
   /** Returns the events that are new. The next batch may repeat those from `nextMs` on. */
   add(events: readonly HistoryEvent[], nextMs: number): readonly HistoryEvent[] {
     const seen = this.#seen;
-    const fresh = events.filter((event) => seen.size === 0 || !seen.has(JSON.stringify(event)));
+    const fresh = events.filter((event) => seen.size === 0 || !seen.has(keyOf(event)));
     for (const [key, atMs] of seen) if (atMs < nextMs) seen.delete(key);
-    for (const event of fresh) if (event.atMs >= nextMs) seen.set(JSON.stringify(event), event.atMs);
+    for (const event of fresh) if (event.atMs >= nextMs) seen.set(keyOf(event), event.atMs);
     if (fresh.length === 0) return fresh;
     if (!this.#isCut) this.#completeSinceMs ??= fresh[0]!.atMs;
     if (this.#open.length > OPEN_EVENTS_MAX) this.#close();

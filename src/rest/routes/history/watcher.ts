@@ -34,8 +34,8 @@ const SHARED_FOR_MS = 250;
 const NO_HISTORY_FOR_MS = 30_000;
 /** An event can be stored this long after its time, since the nodes' clocks differ. */
 const OVERLAP_MS = 5_000;
-/** A reload picks up changes of the caller's permissions. */
-const RELOAD_EVERY_MS = 300_000;
+/** Reloads pick up changes of the caller's permissions. The rest is a multiple of their duration. */
+const RELOAD_REST = { factor: 400, maxMs: 120_000 };
 
 export class Watcher {
   readonly #admin: KafkaAdmin;
@@ -103,7 +103,8 @@ export class Watcher {
   }
 
   async #readHistory(): Promise<void> {
-    const isReload = this.#recent === null || monotonicMs() >= this.#reloadMs;
+    const startMs = monotonicMs();
+    const isReload = this.#recent === null || startMs >= this.#reloadMs;
     const fromMs = isReload ? 0 : this.#fromMs;
     const history = await findHistory(this.#openAdmin, { fromMs, clock: true });
     if (history === null) {
@@ -119,7 +120,8 @@ export class Watcher {
     if (isReload || history.isCut) {
       this.#recent = new RecentChanges(history.completeSinceMs, history.isCut);
       this.#recent.add(history.events, nextMs);
-      this.#reloadMs = monotonicMs() + RELOAD_EVERY_MS;
+      const tookMs = monotonicMs() - startMs;
+      this.#reloadMs = startMs + Math.min(tookMs * RELOAD_REST.factor, RELOAD_REST.maxMs);
     }
     const hasNodeReturned = this.#silent.some((nodeId) => !history.silent.includes(nodeId));
     if (hasNodeReturned && !isReload) this.#nodesChanged();
