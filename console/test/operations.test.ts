@@ -6,6 +6,7 @@ import type { Locator, Page } from "playwright-core";
 import { FAILED_CONNECTOR, mockConnect } from "../../test/rest/mock-connect.ts";
 import { startOperatedNode } from "../../test/rest/operated-node.ts";
 import { serveApi } from "../../test/rest/served-api.ts";
+import { mayLockOut, theCluster } from "../src/screens/acls/rules.ts";
 import { ConsoleBrowser, needsChromium, tabTo } from "./browser.ts";
 
 const MARKUP = "<img src=x onerror=alert(1)>";
@@ -47,10 +48,6 @@ async function openFirstRow(page: Page, grid: string, name: RegExp): Promise<voi
   await press(page.getByRole("grid", { name: grid, exact: true }));
 }
 
-function suite(name: string, tests: () => void): void {
-  describe(name, needsChromium, tests);
-}
-
 before(async () => {
   if (needsChromium.skip !== false) return;
   [node, connect] = await Promise.all([startOperatedNode(), mockConnect()]);
@@ -66,13 +63,14 @@ before(async () => {
 after(async () => {
   if (needsChromium.skip !== false) return;
   connect.close();
-  await browser
-    .close()
-    .finally(() => api.close())
-    .finally(node.stop);
+  try {
+    await browser.close();
+  } finally {
+    await Promise.all([api.close(), node.stop()]);
+  }
 });
 
-suite("nodes", () => {
+describe("nodes", needsChromium, () => {
   test("shows the quorum, elects leaders, and opens a node's disks and settings", async () => {
     const page = await browser.open("/root/nodes");
     await row(page, /Node 1 Leader/).waitFor();
@@ -85,7 +83,12 @@ suite("nodes", () => {
     await row(page, /orders 1/).waitFor();
     await browser.check(page);
     await press(page.getByRole("link", { name: "Settings" }));
-    await page.getByRole("grid", { name: "Settings" }).getByRole("row").nth(1).waitFor();
+    await page.getByRole("searchbox", { name: "Filter settings" }).fill("log.cleaner.backoff.ms");
+    await page.getByText("1 row", { exact: true }).waitFor();
+    await openFirstRow(page, "Settings", /log\.cleaner\.backoff\.ms/);
+    await page.getByRole("textbox", { name: "Value" }).fill("20000");
+    await page.keyboard.press("Enter");
+    await row(page, /20000 20 s Node/).waitFor();
   });
 
   test("says what a user without permissions can't see, and disables writes if read-only", async () => {
@@ -98,7 +101,7 @@ suite("nodes", () => {
   });
 });
 
-suite("reassignments", () => {
+describe("reassignments", needsChromium, () => {
   // One node has nowhere to move to, so the test supplies the responses that describe moves.
   const move = { topic_name: "orders", partition_id: 0, old_replicas: [2, 3], replicas: [1] };
   const bytes = { copied_bytes: 1_024, total_bytes: 4_096 };
@@ -132,7 +135,7 @@ suite("reassignments", () => {
   });
 });
 
-suite("transactions and connectors", () => {
+describe("transactions and connectors", needsChromium, () => {
   test("opens a transaction, and aborts one that looks hanging", async () => {
     await using producer = node.kafka.producer({ transactionalId: MARKUP });
     const transaction = await producer.transaction();
@@ -174,7 +177,7 @@ suite("transactions and connectors", () => {
   });
 });
 
-suite("users and quotas", () => {
+describe("users and quotas", needsChromium, () => {
   test("creates a user, changes the password, and deletes the user", async () => {
     const page = await browser.open("/root/users");
     const typePassword = async (password: string): Promise<void> => {
@@ -211,7 +214,7 @@ suite("users and quotas", () => {
   });
 });
 
-suite("ACLs", () => {
+describe("ACLs", needsChromium, () => {
   test("creates a consumer's ACLs by prefix, and shows them in the matrix", async () => {
     const page = await browser.open("/root/acls?view=matrix&name=orders");
     await row(page, /User:viewer Allow – Implied/).waitFor();
@@ -252,4 +255,23 @@ suite("ACLs", () => {
     await summary(await browser.open("/root/acls"), /has no authorizer/);
     await browser.context.unrouteAll();
   });
+});
+
+test("expects a lockout from a denial, a first cluster ACL, or the loss of the only grant", () => {
+  const ann = {
+    ...theCluster,
+    principal: "User:ann",
+    host: "*",
+    operation: "ALTER",
+    permission: "ALLOW",
+  };
+  const bob = { ...ann, principal: "User:bob" };
+  const everyone = { ...ann, principal: "User:*", operation: "ALL" };
+  assert.ok(mayLockOut([ann], [ann, { ...everyone, permission: "DENY" }], "User:ann"));
+  assert.ok(mayLockOut([], [bob], "User:ann"));
+  assert.ok(mayLockOut([ann], [{ ...ann, host: "10.0.0.1" }], "User:ann"));
+  assert.ok(mayLockOut([ann, bob], [ann], null));
+  assert.ok(!mayLockOut([ann, bob], [ann], "User:ann"));
+  assert.ok(!mayLockOut([ann, everyone], [everyone], "User:ann"));
+  assert.ok(!mayLockOut([], [ann], "User:ann"));
 });

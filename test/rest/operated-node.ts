@@ -67,6 +67,9 @@ export async function startOperatedNode() {
         }),
         ...overrides,
       }),
-    stop: () => admin.disconnect().finally(() => node.stop()),
+    async stop() {
+      await admin.disconnect();
+      await node.stop();
+    },
   };
 }

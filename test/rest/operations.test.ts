@@ -22,7 +22,14 @@ const guest = await serveApi(node.clusterFor("guest", { connectUrl }));
 const readOnly = await serveApi(node.clusterFor("root", { isReadOnly: true }));
 after(async () => {
   connect.close();
-  await Promise.all([api, viewer, guest, readOnly].map((each) => each.close())).finally(node.stop);
+  const closed = await Promise.allSettled(
+    [api, viewer, guest, readOnly].map((each) => each.close()),
+  );
+  await node.stop();
+  assert.deepEqual(
+    closed.filter(({ status }) => status === "rejected"),
+    [],
+  );
 });
 
 describe("nodes", () => {
@@ -131,10 +138,10 @@ test("lists, describes, finds and aborts an open transaction", async () => {
 
   const wanted = { ...place, producer_id: one.producer_id, start_offset: 0 };
   assert.equal((await viewer.call("POST", "/transactions:abort", wanted)).status, 403);
-  assert.equal(
-    (await api.call("POST", "/transactions:abort", { ...wanted, start_offset: 1 })).status,
-    404,
-  );
+  for (const wrong of [{ start_offset: 1 }, { partition_id: 9 }, { topic_name: "absent" }]) {
+    const { status } = await api.call("POST", "/transactions:abort", { ...wanted, ...wrong });
+    assert.equal(status, 404);
+  }
   assert.equal((await api.call("POST", "/transactions:abort", wanted)).status, 204);
   assert.deepEqual((await viewer.call("GET", search)).body.data, []);
   await transaction.abort();
@@ -206,7 +213,7 @@ describe("connectors", () => {
     const count = connect.requests.length;
     assert.equal((await guest.call("GET", "/connectors")).status, 403);
     assert.equal(await restart(viewer, FAILED_CONNECTOR), 403);
-    assert.deepEqual([await restart(api, ".."), await restart(api, "\ud800")], [404, 404]);
+    assert.deepEqual([await restart(api, ".."), await restart(api, "\ud800")], [404, 400]);
     assert.equal(connect.requests.length, count);
   });
 

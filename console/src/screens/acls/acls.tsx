@@ -125,6 +125,33 @@ function AclsSummary({ acls }: { readonly acls: readonly Acl[] }) {
   );
 }
 
+function Filters() {
+  const [type, setType] = useParameter("type");
+  const [permission, setPermission] = useParameter("permission");
+  return (
+    <div class="row">
+      <SelectField
+        label="Resource type"
+        hidesLabel
+        value={type}
+        onChange={setType}
+        options={[["", "All resources"], ...typeOptions]}
+      />
+      <SelectField
+        label="Permission"
+        hidesLabel
+        value={permission}
+        onChange={setPermission}
+        options={[
+          ["", "Allow and deny"],
+          ["ALLOW", "Allow"],
+          ["DENY", "Deny"],
+        ]}
+      />
+    </div>
+  );
+}
+
 type RulesProps = {
   readonly acls: readonly Acl[] | undefined;
   readonly query: Query<unknown>;
@@ -132,8 +159,8 @@ type RulesProps = {
 };
 
 function Rules({ acls, query, onCreate }: RulesProps) {
-  const [type, setType] = useParameter("type");
-  const [permission, setPermission] = useParameter("permission");
+  const [type] = useParameter("type");
+  const [permission] = useParameter("permission");
   const [deleting, setDeleting] = useState<
     { chosen: readonly Acl[]; onDone: () => void } | undefined
   >(undefined);
@@ -154,28 +181,7 @@ function Rules({ acls, query, onCreate }: RulesProps) {
         rowKey={aclKey}
         href={matrixHref}
         needs="Describe on the cluster"
-        actions={
-          <div class="row">
-            <SelectField
-              label="Resource type"
-              hidesLabel
-              value={type}
-              onChange={setType}
-              options={[["", "All resources"], ...typeOptions]}
-            />
-            <SelectField
-              label="Permission"
-              hidesLabel
-              value={permission}
-              onChange={setPermission}
-              options={[
-                ["", "Allow and deny"],
-                ["ALLOW", "Allow"],
-                ["DENY", "Deny"],
-              ]}
-            />
-          </div>
-        }
+        actions={<Filters />}
         selectionActions={(chosen, onDone) => (
           <Button writes kind="danger" onClick={() => setDeleting({ chosen, onDone })}>
             Delete

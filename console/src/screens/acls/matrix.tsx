@@ -56,10 +56,11 @@ export function Matrix({
   const own = aclsOn(acls ?? [], resource);
   const clients = [...new Map(own.map((acl) => [clientKey(acl), acl])).values()];
   const columns: readonly Column<Client>[] = [
-    { title: "Principal", width: 170, grow: 1, cell: (client) => <ClientName of={client} /> },
+    { title: "Principal", width: 140, grow: 4, cell: (client) => <ClientName of={client} /> },
     ...(operationsByType.get(type) ?? []).map((operation) => ({
       title: titleOf(operation),
-      width: operation.includes("_") ? 124 : 80,
+      width: Math.max(76, 16 + 7 * operation.length),
+      grow: 1,
       cell: (client: Client) => decisions[decide(own, client, operation)](),
     })),
   ];

@@ -1,21 +1,16 @@
-// A node's settings.
+// A node's settings. A change applies to this node only.
 
-import { Name, Table, useQuery } from "../../kit/index.ts";
-import type { Node } from "./node-state.tsx";
+import { mutate, useQuery } from "../../kit/index.ts";
+import { SettingsTable } from "../topics/settings-table.tsx";
 
-export function NodeSettings({ node }: { readonly node: Node }) {
-  const query = useQuery("listKafkaBrokerConfigs", { broker_id: node.node_id });
+export function NodeSettings({ id: broker_id }: { readonly id: number }) {
   return (
-    <Table
-      label="Settings"
-      rows={query.data?.data}
-      query={query}
-      rowKey={(row) => row.name}
-      text={(row) => row.name}
-      columns={[
-        { title: "Setting", cell: (row) => <Name>{row.name}</Name> },
-        { title: "Value", cell: (row) => <Name>{row.value ?? ""}</Name> },
-      ]}
+    <SettingsTable
+      query={useQuery("listKafkaBrokerConfigs", { broker_id }, { everyMs: 30_000 })}
+      ownSource="DYNAMIC_BROKER_CONFIG"
+      needs="DescribeConfigs on the cluster"
+      onSave={(name, value) => mutate("updateKafkaBrokerConfig", { broker_id, name }, { value })}
+      onReset={(name) => mutate("deleteKafkaBrokerConfig", { broker_id, name })}
     />
   );
 }

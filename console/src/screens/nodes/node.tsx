@@ -29,7 +29,7 @@ export function NodeScreen({ name, tab }: ScreenProps) {
   const id = /^\d{1,9}$/.test(name) ? Number(name) : null;
   const query = useQuery("getNodeSummary", id === null ? null : { node_id: id });
   const tabs = [
-    { title: "Disks", href: href(["nodes", name]), isCurrent: tab !== "settings" },
+    { title: "Overview", href: href(["nodes", name]), isCurrent: tab !== "settings" },
     { title: "Settings", href: href(["nodes", name, "settings"]), isCurrent: tab === "settings" },
   ];
   return (
@@ -57,7 +57,7 @@ export function NodeScreen({ name, tab }: ScreenProps) {
             <>
               <NodeSummary node={node} />
               <Tabs label="Node" tabs={tabs} />
-              {tab === "settings" ? <NodeSettings node={node} /> : <Disks node={node} />}
+              {tab === "settings" ? <NodeSettings id={id} /> : <Disks node={node} />}
             </>
           )}
         </Loaded>
@@ -146,6 +146,7 @@ function DirectoryPanel({ directory }: { readonly directory: Directory }) {
           label={`Largest replicas in ${path}`}
           rows={directory.largest_replicas}
           columns={replicaColumns}
+          maxRows={directory.largest_replicas.length}
           rowKey={(replica) => `${replica.topic_name} ${replica.partition_id}`}
           href={(replica) => href(["topics", replica.topic_name, "partitions"])}
         />

@@ -150,7 +150,7 @@ function NodesSummary({
     .slice(0, 3)
     .map(({ text }) => text);
   return (
-    <Summary tone={worst.tone} detail={[worst.advice, ...others, balance].join(" ")}>
+    <Summary tone={worst.tone} detail={[worst.advice, ...others].join(" ")}>
       {worst.text}
     </Summary>
   );

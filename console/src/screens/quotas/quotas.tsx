@@ -32,7 +32,7 @@ function columnsOf(quotas: readonly Quota[] = []): readonly Column<Quota>[] {
   return [
     {
       title: "Applies to",
-      width: 240,
+      width: 190,
       grow: 1,
       sort: textOf,
       cell: ({ entity }) => <EntityName entity={entity} />,

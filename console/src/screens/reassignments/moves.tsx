@@ -37,6 +37,10 @@ export const moveColumns: readonly Column<Move>[] = [
     isNumber: true,
     isOptional: true,
     cell: (move) =>
-      addedBy(move).length === 0 ? <span class="dim">Nothing</span> : formatBytes(move.total_bytes),
+      addedBy(move).length === 0 && move.replicas.length === move.old_replicas.length ? (
+        <span class="dim">Order only</span>
+      ) : (
+        formatBytes(move.total_bytes)
+      ),
   },
 ];

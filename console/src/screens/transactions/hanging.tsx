@@ -21,6 +21,11 @@ import {
 type Found = ResponseOf<"listHangingTransactions">;
 type Transaction = Found["data"][number];
 
+const skipReasons: Readonly<Record<string, string>> = {
+  TOPIC_AUTHORIZATION_FAILED: "you need Read on the topic",
+  LEADER_NOT_AVAILABLE: "there's no leader",
+};
+
 const partitionOf = (row: Transaction): string => `${row.topic_name}-${row.partition_id}`;
 
 const columns: readonly Column<Transaction>[] = [
@@ -120,8 +125,8 @@ function FoundSummary({ found }: { readonly found: Found }) {
       )}
       {skipped > 0 && (
         <Notice tone="warn">
-          Skipped {formatCount(skipped, "partition")} ({errors.join(", ")}). The search needs a
-          leader, and Read on the topic.
+          Skipped {formatCount(skipped, "partition")}:{" "}
+          {errors.map((code) => skipReasons[code] ?? code).join("; ")}.
         </Notice>
       )}
     </>

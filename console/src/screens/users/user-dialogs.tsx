@@ -22,17 +22,17 @@ export const isSignedInAs = (name: string): boolean => cluster.value?.principal 
 
 /** Asks for a password twice. */
 function useNewPassword() {
-  const [password, setPassword] = useState("");
+  const [typed, setTyped] = useState("");
   const [repeated, setRepeated] = useState("");
   const shared = { type: "password", autocomplete: "new-password", required: true } as const;
-  const error = password.startsWith(repeated) ? undefined : "The passwords don't match.";
+  const error = typed.startsWith(repeated) ? undefined : "The passwords don't match.";
   const fields = (
     <>
       <TextField
         {...shared}
         label="New password"
-        value={password}
-        onChange={setPassword}
+        value={typed}
+        onChange={setTyped}
         hint="The cluster stores a salted hash, so you can't look the password up later."
       />
       <TextField
@@ -44,7 +44,7 @@ function useNewPassword() {
       />
     </>
   );
-  return { password, fields, isComplete: password !== "" && password === repeated };
+  return { password: typed, fields, isComplete: typed !== "" && typed === repeated };
 }
 
 export function CreateUser({ onClose }: Closable) {

@@ -4,6 +4,7 @@
 import Type from "typebox";
 import type { Static } from "typebox";
 import { Compile } from "typebox/compile";
+import { HttpService } from "../../../records/http-service.ts";
 import { ApiError } from "../../errors.ts";
 import { nullable } from "../../schemas.ts";
 
@@ -29,23 +30,17 @@ const Connectors = Type.Record(Type.String(), Connector);
 export type ReportedConnector = Static<typeof Connector>;
 
 export class ConnectClient {
-  readonly #base: string;
-  readonly #headers: Record<string, string> = { accept: "application/json" };
+  readonly #service: HttpService;
   readonly #timeoutMs: number;
 
-  /** Credentials in `url` are sent as Basic authentication. */
   constructor(url: string, timeoutMs = TIMEOUT_MS) {
     const parsed = URL.parse(url);
     if (parsed === null) throw new ApiError(502, "the URL of Kafka Connect is invalid");
-    const { origin, pathname, username, password } = parsed;
-    this.#base = origin + pathname.replace(/\/$/, "");
+    this.#service = new HttpService(parsed, {
+      accept: "application/json",
+      bytesMax: RESPONSE_BYTES_MAX,
+    });
     this.#timeoutMs = timeoutMs;
-    if (username === "") return;
-    // Decodes to bytes, and keeps a percent sign that doesn't start an escape.
-    const login = `${username}:${password}`.replaceAll(/%([\da-f]{2})/gi, (_, hex: string) =>
-      String.fromCodePoint(Number.parseInt(hex, 16)),
-    );
-    this.#headers["authorization"] = `Basic ${btoa(login)}`;
   }
 
   /** Returns the connectors by name. */
@@ -65,7 +60,7 @@ export class ConnectClient {
   async restart(name: string, onlyFailed: boolean): Promise<void> {
     const missing = new ApiError(404, `connector "${name}" doesn't exist`);
     // In a URL, dots would select another path, however they're encoded.
-    if (name === "." || name === ".." || !name.isWellFormed()) throw missing;
+    if (name === "." || name === "..") throw missing;
     const query = `includeTasks=true&onlyFailed=${onlyFailed}`;
     const path = `/connectors/${encodeURIComponent(name)}/restart?${query}`;
     const { status } = await this.#send("POST", path);
@@ -74,29 +69,13 @@ export class ConnectClient {
 
   async #send(method: string, path: string): Promise<{ status: number; text: string }> {
     const signal = AbortSignal.timeout(this.#timeoutMs);
-    const options = { method, headers: this.#headers, redirect: "manual", signal } as const;
-    try {
-      const response = await fetch(this.#base + path, options);
-      return { status: response.status, text: await boundedText(response) };
-    } catch (error) {
-      if (error instanceof ApiError) throw error;
+    const { status, text } = await this.#service.send(method, path, signal).catch(() => {
       if (!signal.aborted) throw new ApiError(502, "Kafka Connect can't be reached");
       throw new ApiError(504, `Kafka Connect didn't respond within ${this.#timeoutMs} ms`);
-    }
+    });
+    if (text === null) throw new ApiError(502, "Kafka Connect's response is larger than 16 MiB");
+    return { status, text };
   }
-}
-
-async function boundedText({ body }: Response): Promise<string> {
-  const chunks: Uint8Array[] = [];
-  let bytes = 0;
-  for await (const chunk of (body ?? []) as AsyncIterable<Uint8Array>) {
-    bytes += chunk.length;
-    if (bytes > RESPONSE_BYTES_MAX) {
-      throw new ApiError(502, "Kafka Connect's response is larger than 16 MiB");
-    }
-    chunks.push(chunk);
-  }
-  return Buffer.concat(chunks).toString();
 }
 
 function refusal(status: number): ApiError {

@@ -248,6 +248,10 @@ export const transactionRoutes = [
         producer_id: producerId,
         start_offset: start,
       } = body;
+      // The client would retry an unknown partition, as if it only lacked a leader.
+      if (!(await currentPartitions(admin, [topic])).some((each) => each.partition === partition)) {
+        throw new ApiError(404, `topic "${topic}" has no partition ${partition}`, 40403);
+      }
       const { producers, error } = (await admin.describeProducers([{ topic, partition }]))[0]!;
       if (error !== null) throw error;
       const found = findOpenTransaction(producers, { start, producerId });
