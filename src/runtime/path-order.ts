@@ -4,7 +4,16 @@
 import type { DiskRequest } from "./ports.ts";
 
 type Kind = "write" | "names";
-type BlockedRequest = { readonly request: DiskRequest; readonly run: () => void };
+type BlockedRequest = {
+  readonly request: DiskRequest;
+  readonly run: () => void;
+  hasRun: boolean;
+  /**
+   * Checks the one operation that was last found in the way. Comparing every request with all others
+   * after each operation would stall a worker for minutes when it creates 1,000 partitions.
+   */
+  isStillHeldUp: () => boolean;
+};
 
 export function pathsOf({ args }: DiskRequest): readonly string[] {
   return "path" in args ? [args.path] : [args.from, args.to];
@@ -12,7 +21,8 @@ export function pathsOf({ args }: DiskRequest): readonly string[] {
 
 /** Also true if one path contains the other, because renaming a directory moves its content. */
 function areRelated(one: string, other: string): boolean {
-  return one === other || one.startsWith(`${other}/`) || other.startsWith(`${one}/`);
+  if (one.length > other.length) return areRelated(other, one);
+  return (one.length === other.length || other[one.length] === "/") && other.startsWith(one);
 }
 
 /** Whether a request must wait for any of the earlier ones. */
@@ -20,12 +30,14 @@ export function mustFollow(
   request: DiskRequest,
   earlier: readonly { readonly request: DiskRequest }[],
 ): boolean {
-  const isRead = request.operation === "read";
+  return earlier.some((other) => conflict(request, other.request));
+}
+
+function conflict(request: DiskRequest, earlier: DiskRequest): boolean {
+  const mayOvertake = earlier.operation === "write" || earlier.operation === "read";
+  if (request.operation === "read" && mayOvertake) return false;
   const paths = pathsOf(request);
-  return earlier.some(({ request: other }) => {
-    if (isRead && (other.operation === "write" || other.operation === "read")) return false;
-    return pathsOf(other).some((path) => isAmong(path, paths));
-  });
+  return pathsOf(earlier).some((path) => isAmong(path, paths));
 }
 
 export class PathOrder {
@@ -41,8 +53,9 @@ export class PathOrder {
 
   /** Returns true if the request must wait, in which case `run` is called later. */
   delay(request: DiskRequest, run: () => void): boolean {
-    if (!this.#isHeldUp(request, this.#waiting)) return false;
-    this.#waiting.push({ request, run });
+    const isStillHeldUp = this.#obstacleOf(request, this.#waiting.length);
+    if (isStillHeldUp === undefined) return false;
+    this.#waiting.push({ request, run, hasRun: false, isStillHeldUp });
     return true;
   }
 
@@ -58,18 +71,36 @@ export class PathOrder {
   runWaiting(): void {
     const waiting = this.#waiting;
     for (let at = 0; at < waiting.length;) {
-      if (this.#isHeldUp(waiting[at]!.request, waiting.slice(0, at))) at += 1;
-      else waiting.splice(at, 1)[0]!.run();
+      const blocked = waiting[at]!;
+      const obstacle = blocked.isStillHeldUp()
+        ? blocked.isStillHeldUp
+        : this.#obstacleOf(blocked.request, at);
+      if (obstacle === undefined) {
+        waiting.splice(at, 1);
+        blocked.hasRun = true;
+        blocked.run();
+      } else {
+        blocked.isStillHeldUp = obstacle;
+        at += 1;
+      }
     }
   }
 
-  #isHeldUp(request: DiskRequest, earlier: readonly BlockedRequest[]): boolean {
+  /** Returns a check for an operation that the request must wait for, if there's one. */
+  #obstacleOf(request: DiskRequest, earlierCount: number): (() => boolean) | undefined {
+    // The latest earlier request is the last to get out of the way.
+    for (let at = earlierCount - 1; at >= 0; at--) {
+      const earlier = this.#waiting[at]!;
+      if (conflict(request, earlier.request)) return () => !earlier.hasRun;
+    }
     const isRead = request.operation === "read";
     const paths = pathsOf(request);
     for (const [path, kind] of this.#inFlight) {
-      if (kind === "write" ? !isRead && paths.includes(path) : isAmong(path, paths)) return true;
+      if (kind === "write" ? !isRead && paths.includes(path) : isAmong(path, paths)) {
+        return () => this.#inFlight.get(path) === kind;
+      }
     }
-    return mustFollow(request, earlier);
+    return undefined;
   }
 }
 
