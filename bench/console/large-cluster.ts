@@ -3,7 +3,6 @@
 //
 //   node bench/console/large-cluster.ts [TOPICS]
 
-import { existsSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import type { KafkaAdmin, KafkaProducer } from "../../clients/node/src/index.ts";
@@ -28,9 +27,6 @@ export type LargeCluster = Broker & { readonly url: string };
 /** There are as many groups as topics. Each has committed offsets in one topic. */
 export async function startLargeCluster(topics = TOPICS): Promise<LargeCluster> {
   const dataDirectory = join(tmpdir(), `gofka-large-cluster-${topics}`);
-  const filled = `${dataDirectory}.filled`;
-  const isFilled = existsSync(filled) && existsSync(dataDirectory);
-  if (!isFilled) rmSync(dataDirectory, { recursive: true, force: true });
   const port = await freePort();
   const node = await startGofka({
     dataDirectory,
@@ -43,12 +39,12 @@ export async function startLargeCluster(topics = TOPICS): Promise<LargeCluster> 
     },
   });
   try {
-    if (!isFilled) await fill(node.bootstrap, topics);
+    await fill(node.bootstrap, topics);
   } catch (error) {
     await node.kill();
-    throw error;
+    throw new Error(`can't fill the node:\n${node.output().slice(-4_000)}`, { cause: error });
   }
-  writeFileSync(filled, "");
+
   return { ...node, url: `http://127.0.0.1:${port}` };
 }
 
@@ -56,7 +52,13 @@ async function fill(brokers: string, topics: number): Promise<void> {
   const kafka = new Kafka({ brokers, requestTimeout: 120_000 });
   await using admin = kafka.admin();
   await using producer = kafka.producer();
-  for (let first = 0; first < topics; first += TOPICS_AT_ONCE) {
+  // An interrupted run continues where it stopped.
+  const { length: done } = (await admin.listGroups()).groups;
+  for (
+    let first = done === topics ? done : done - (done % TOPICS_AT_ONCE);
+    first < topics;
+    first += TOPICS_AT_ONCE
+  ) {
     const length = Math.min(TOPICS_AT_ONCE, topics - first);
     const numbers = Array.from({ length }, (_, at) => first + at);
     await admin.createTopics({

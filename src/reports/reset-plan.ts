@@ -52,7 +52,8 @@ export async function planReset(
     const before = committed.get(`${topic} ${partition}`) ?? null;
     const { begin, end } = bounds[i]!;
     const planned = { topic, partition, before, begin, end };
-    if (found[i] === -1) return { ...planned, offset: end, adjusted: "no_later_record" };
+    if (found[i] === -1)
+      return { ...planned, offset: end, adjusted: end > begin ? "no_later_record" : null };
     const wanted = (): number => {
       if ("offset" in target) return target.offset;
       if ("at" in target) return found[i] ?? (at === "earliest" ? begin : end);

@@ -1,5 +1,6 @@
 // The screen "Group": one group's lag, members and offsets, and why it rebalanced.
 
+import type { ComponentChildren } from "preact";
 import { useState } from "preact/hooks";
 import type { GroupDetails } from "../../api/operations.ts";
 import type { ScreenProps, Tone } from "../../kit/index.ts";
@@ -81,7 +82,13 @@ function Reading({ topics, members, lag }: GroupDetails) {
   );
 }
 
-function GroupBody({ group }: { readonly group: GroupDetails }) {
+function GroupBody({
+  group,
+  offsetActions,
+}: {
+  readonly group: GroupDetails;
+  readonly offsetActions: ComponentChildren;
+}) {
   const { consumer_group_id: id, unavailable_count: unavailable } = group;
   const samples = useSamples(group);
   const [tone, verdict] = verdictOf(group, trendOf(samples));
@@ -97,7 +104,7 @@ function GroupBody({ group }: { readonly group: GroupDetails }) {
       )}
       <LagHistory id={id} samples={samples} />
       {group.members.length > 0 && <Members members={group.members} />}
-      <Offsets id={id} />
+      <Offsets id={id} actions={offsetActions} />
       {cluster.value.is_gofka && <WhyRebalanced group={id} />}
     </>
   );
@@ -111,9 +118,6 @@ export function GroupScreen({ name }: ScreenProps) {
   const hasNoTopics = group?.topics.length === 0;
   const actions = group && (
     <>
-      <Button writes disabled={hasNoTopics} onClick={() => setDialog("delete offsets")}>
-        Delete offsets
-      </Button>
       <Button writes kind="danger" onClick={() => setDialog("delete")}>
         Delete group
       </Button>
@@ -121,6 +125,11 @@ export function GroupScreen({ name }: ScreenProps) {
         Reset offsets
       </Button>
     </>
+  );
+  const deleteOffsets = (
+    <Button writes disabled={hasNoTopics} onClick={() => setDialog("delete offsets")}>
+      Delete offsets
+    </Button>
   );
   const facts = group && [
     formatCount(group.members.length, "member"),
@@ -134,7 +143,7 @@ export function GroupScreen({ name }: ScreenProps) {
         <span class="dim">{facts?.filter(Boolean).join(" · ")}</span>
       </PageHeader>
       <Loaded query={query} what="this group" needs="Describe on the group">
-        {(data) => <GroupBody key={name} group={data} />}
+        {(data) => <GroupBody key={name} group={data} offsetActions={deleteOffsets} />}
       </Loaded>
       {group && Dialog && <Dialog group={group} onClose={() => setDialog(undefined)} />}
     </>

@@ -18,6 +18,7 @@ import {
   usePagedList,
   useParameter,
 } from "../../kit/index.ts";
+import { Count } from "../topics/count.tsx";
 import { Age, ListNotices } from "../topics/list-notices.tsx";
 import { StateTag } from "./state-tag.tsx";
 
@@ -60,14 +61,14 @@ const columns: readonly Column<GroupSummary>[] = [
     sort: "lag",
     isNumber: true,
     width: 120,
-    cell: (group) => formatNumber(group.lag),
+    cell: (group) => <Count of={group.lag} />,
   },
   {
     title: "Members",
     sort: "members_count",
     isNumber: true,
     isOptional: true,
-    cell: (group) => formatNumber(group.members_count),
+    cell: (group) => <Count of={group.members_count} />,
   },
   {
     title: "Reads",
@@ -110,7 +111,7 @@ function sentenceOf({
     );
   return (
     <>
-      {formatNumber(lagging)} of {formatCount(count, "group")} are behind, {link} the most, by{" "}
+      {formatNumber(lagging)} of {formatCount(count, "group")} are behind. {link} is furthest, by{" "}
       {records}.
     </>
   );
@@ -119,13 +120,13 @@ function sentenceOf({
 function GroupsSummary({ totals }: { readonly totals: GroupTotals | undefined }) {
   if (totals === undefined) return <Summary detail=" " />;
   const states = [
-    [totals.stable_count, "running"],
-    [totals.rebalancing_count, "rebalancing"],
-    [totals.empty_count, "without members"],
+    [totals.stable_count, "is running", "are running"],
+    [totals.rebalancing_count, "is rebalancing", "are rebalancing"],
+    [totals.empty_count, "has no members", "have no members"],
   ] as const;
-  const parts = states
-    .filter(([count]) => count > 0)
-    .map(([count, state]) => `${formatCount(count, "group")} ${state}`);
+  const parts = states.flatMap(([count, one, many]) =>
+    count > 0 ? [formatCount(count, one, many)] : [],
+  );
   const isFine = totals.groups_count > 0 && totals.lagging_count === 0;
   return (
     <Summary tone={isFine ? "ok" : "info"} detail={parts.length > 0 && `${parts.join(", ")}.`}>

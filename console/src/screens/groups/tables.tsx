@@ -1,5 +1,6 @@
 // A group's tables of members and of partitions.
 
+import type { ComponentChildren } from "preact";
 import type { GroupMember, GroupOffset } from "../../api/operations.ts";
 import type { Column } from "../../kit/index.ts";
 import {
@@ -14,6 +15,7 @@ import {
   usePagedList,
   visibleText,
 } from "../../kit/index.ts";
+import { Count } from "../topics/count.tsx";
 
 const assignmentOf = ({ assignment }: GroupMember): string =>
   visibleText(
@@ -22,13 +24,27 @@ const assignmentOf = ({ assignment }: GroupMember): string =>
       .join("; "),
   ) || "–";
 
+/** Members often share a client id. The end of the member id distinguishes them. */
+function MemberName({ name, id }: { readonly name: string; readonly id: string }) {
+  return (
+    <>
+      <Name>{name}</Name>{" "}
+      <span class="dim">
+        <Name>{id.slice(-6)}</Name>
+      </span>
+    </>
+  );
+}
+
 const memberColumns: readonly Column<GroupMember>[] = [
   {
-    title: "Client",
+    title: "Member",
     sort: (member) => member.client_id,
-    width: 150,
+    width: 176,
     grow: 1,
-    cell: (member) => <Name>{member.instance_id ?? member.client_id}</Name>,
+    cell: (member) => (
+      <MemberName name={member.instance_id ?? member.client_id} id={member.consumer_id} />
+    ),
   },
   { title: "Partitions", width: 200, grow: 2, isOptional: true, cell: assignmentOf },
   {
@@ -43,7 +59,7 @@ const memberColumns: readonly Column<GroupMember>[] = [
     sort: (member) => member.lag,
     isNumber: true,
     width: 120,
-    cell: (member) => formatNumber(member.lag),
+    cell: (member) => <Count of={member.lag} />,
   },
 ];
 
@@ -95,12 +111,13 @@ const offsetColumns: readonly Column<GroupOffset>[] = [
     cell: (row) => row.partition_id,
   },
   {
-    title: "Client",
+    title: "Member",
     sort: "client_id",
-    width: 150,
+    width: 176,
     grow: 1,
     isOptional: true,
-    cell: (row) => (row.client_id === null ? "–" : <Name>{row.client_id}</Name>),
+    cell: (row) =>
+      row.client_id === null ? "–" : <MemberName name={row.client_id} id={row.consumer_id!} />,
   },
   { ...offset, title: "Committed", sort: "offset", cell: (row) => formatNumber(row.offset) },
   {
@@ -114,11 +131,17 @@ const offsetColumns: readonly Column<GroupOffset>[] = [
     sort: "lag",
     isNumber: true,
     width: 120,
-    cell: (row) => formatNumber(row.lag),
+    cell: (row) => <Count of={row.lag} />,
   },
 ];
 
-export function Offsets({ id }: { readonly id: string }) {
+export function Offsets({
+  id,
+  actions,
+}: {
+  readonly id: string;
+  readonly actions: ComponentChildren;
+}) {
   const list = usePagedList(
     "listGroupOffsets",
     { consumer_group_id: id },
@@ -131,6 +154,7 @@ export function Offsets({ id }: { readonly id: string }) {
       list={list}
       columns={offsetColumns}
       maxRows={12}
+      actions={actions}
       rowKey={(row) => `${row.topic_name} ${row.partition_id}`}
       href={(row) => href(["topics", row.topic_name])}
       empty={

@@ -35,7 +35,7 @@ function Replicas({ replicas, in_sync_replicas }: PartitionSummary) {
   const behind = replicas.filter((id) => !in_sync_replicas.includes(id));
   return (
     <>
-      {replicas.join(", ")}{" "}
+      {replicas.length === 1 ? "Node" : "Nodes"} {replicas.join(", ")}{" "}
       {behind.length > 0 && <Tag tone="warn">{behind.join(", ")} out of sync</Tag>}
     </>
   );
@@ -87,7 +87,7 @@ function PartitionsSummary({
   const subject = count === 1 ? "The partition has" : `All ${formatNumber(count)} partitions have`;
   const sentence =
     replicas === 1
-      ? `${subject} a leader, and no second replica.`
+      ? `${subject} a leader, but only one replica.`
       : `${subject} a leader, and ${replicas} replicas in sync.`;
   const [fullest] = rows.toSorted((a, b) => (b.records ?? 0) - (a.records ?? 0));
   const share = (fullest?.records ?? 0) / (records ?? 0);

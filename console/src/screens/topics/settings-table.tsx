@@ -7,10 +7,10 @@ import type { Column, Query } from "../../kit/index.ts";
 import {
   Button,
   canWrite,
+  ConfirmDialog,
   formatBytes,
   formatDuration,
   Name,
-  Notice,
   Table,
   Tag,
   TextField,
@@ -31,8 +31,11 @@ type Props = {
   readonly needs: string;
   readonly onSave: (name: string, value: string) => Promise<unknown>;
   readonly onReset: (name: string) => Promise<unknown>;
-  /** Returns the end of a sentence that warns about a new value. */
-  readonly consequenceOf?: (name: string, value: string) => string | undefined;
+  /** If `of` returns a warning about a new value, the user has to type `name` to confirm it. */
+  readonly danger?: {
+    readonly name: string;
+    readonly of: (setting: string, value: string | undefined) => string | undefined;
+  };
 };
 
 /** In order of precedence. */
@@ -71,55 +74,73 @@ function Value({
   );
 }
 
+type Change = { readonly action: string; readonly apply: () => Promise<void> };
+
 function Editor({
   setting,
   ownSource,
   onSave,
   onReset,
-  consequenceOf,
+  danger,
 }: Props & { readonly setting: Setting }) {
   const { name, synonyms } = setting;
   const [typed, setTyped] = useState<string>();
+  const [pending, setPending] = useState<Change & { readonly warning: string }>();
   const { run, error } = useAction();
   const value = typed ?? setting.value ?? "";
-  const inherited = synonyms.find(({ source }) => source !== ownSource)?.value;
-  const afterSave = typed === undefined ? undefined : consequenceOf?.(name, typed);
-  const afterReset = typeof inherited === "string" ? consequenceOf?.(name, inherited) : undefined;
-  const apply = async (change: () => Promise<unknown>, done: string): Promise<void> => {
-    if (!(await run(change))) return;
-    setTyped(undefined);
-    toast(done);
+  const change = (action: "Save" | "Reset", next: string | undefined): void => {
+    const apply = async (): Promise<void> => {
+      await (action === "Save" ? onSave(name, value) : onReset(name));
+      setTyped(undefined);
+      toast(`${action === "Save" ? "Saved" : "Reset"} ${name}.`);
+    };
+    const warning = danger?.of(name, next);
+    if (warning === undefined) void run(apply);
+    else setPending({ action, apply, warning });
   };
   const submit = (event: Event): void => {
     event.preventDefault();
-    if (typed !== undefined) void apply(() => onSave(name, value), `Saved ${name}.`);
+    if (typed !== undefined) change("Save", typed);
   };
-  const isOwn = setting.source === ownSource;
+  // A default under another name can have another unit, as `log.retention.hours` does.
+  const inherited = synonyms.find(({ source }) => source !== ownSource);
+  const fallback = inherited?.name.endsWith(name) ? (inherited.value ?? undefined) : undefined;
   return (
-    <form class="stack" onSubmit={submit}>
-      <TextField
-        label="Value"
-        isCode
-        type={setting.is_sensitive ? "password" : "text"}
-        disabled={!canWrite.value}
-        value={value}
-        onChange={setTyped}
-        hint={meaningOf(name, value)}
-        error={error}
-      />
-      {afterSave && <Notice tone="warn">After you save, {afterSave}</Notice>}
-      <div class="row">
-        <Button writes type="submit" kind="primary" disabled={typed === undefined}>
-          Save
-        </Button>
-        {isOwn && (
-          <Button writes onClick={() => apply(() => onReset(name), `Reset ${name}.`)}>
-            Reset to default
+    <>
+      <form class="stack" onSubmit={submit}>
+        <TextField
+          label="Value"
+          isCode
+          type={setting.is_sensitive ? "password" : "text"}
+          disabled={!canWrite.value}
+          value={value}
+          onChange={setTyped}
+          hint={meaningOf(name, value)}
+          error={error}
+        />
+        <div class="row">
+          <Button writes type="submit" kind="primary" disabled={typed === undefined}>
+            Save
           </Button>
-        )}
-      </div>
-      {isOwn && afterReset && <p class="dim small">After a reset, {afterReset}</p>}
-    </form>
+          {setting.source === ownSource && (
+            <Button writes onClick={() => change("Reset", fallback)}>
+              Reset to default
+            </Button>
+          )}
+        </div>
+      </form>
+      {pending && (
+        <ConfirmDialog
+          title={`${pending.action} ${name}`}
+          action={pending.action}
+          name={danger!.name}
+          onSubmit={pending.apply}
+          onClose={() => setPending(undefined)}
+        >
+          <p>{pending.warning}</p>
+        </ConfirmDialog>
+      )}
+    </>
   );
 }
 

@@ -28,18 +28,22 @@ function retentionOf(valueOf: (name: string) => string): string {
   return rules.join(", and ") || "keeps its records forever";
 }
 
+/** Returns a warning if a new value can delete records. Undefined stands for an unknown default. */
+function dangerOf(valueOf: (name: string) => string, changed: string, value: string | undefined) {
+  if (!/^(?:retention\.ms|retention\.bytes|cleanup\.policy)$/.test(changed)) return undefined;
+  const existing = "This applies to existing records too, and you can't bring deleted ones back.";
+  if (value === undefined) return `The cluster's default can keep fewer records. ${existing}`;
+  const limitOf = (text: string): number => (Number(text) < 0 ? Infinity : Number(text));
+  if (value === valueOf(changed) || limitOf(value) > limitOf(valueOf(changed))) return undefined;
+  return `The topic then ${retentionOf((name) => (name === changed ? value : valueOf(name)))}. ${existing}`;
+}
+
 export function SettingsTab({ topic: topic_name }: { readonly topic: string }) {
   const query = useQuery("listKafkaTopicConfigs", { topic_name });
   const settings: readonly Setting[] | undefined = query.data?.data;
   const valueOf = (name: string): string =>
     settings?.find((each) => each.name === name)?.value ?? "-1";
   const own = settings?.filter(({ source }) => source === OWN_SOURCE).length ?? 0;
-  const consequenceOf = (changed: string, value: string): string | undefined => {
-    const after = retentionOf((name) => (name === changed ? value : valueOf(name)));
-    return after === retentionOf(valueOf)
-      ? undefined
-      : `the topic ${after}. That includes existing records.`;
-  };
   return (
     <>
       {(settings || !query.error) && (
@@ -53,7 +57,7 @@ export function SettingsTab({ topic: topic_name }: { readonly topic: string }) {
         query={query}
         ownSource={OWN_SOURCE}
         needs="DescribeConfigs on the topic"
-        consequenceOf={consequenceOf}
+        danger={{ name: topic_name, of: (name, value) => dangerOf(valueOf, name, value) }}
         onSave={(name, value) => mutate("updateKafkaTopicConfig", { topic_name, name }, { value })}
         onReset={(name) => mutate("deleteKafkaTopicConfig", { topic_name, name })}
       />

@@ -105,9 +105,14 @@ export function TopicScreen({ name, tab }: ScreenProps) {
           name={name}
           topic={topic}
           actions={
-            <Button {...opener("add partitions")} icon="plus">
-              Add partitions
-            </Button>
+            <div class="row">
+              <Button writes href={href(["reassignments"], { plan: name })}>
+                Reassign
+              </Button>
+              <Button {...opener("add partitions")} icon="plus">
+                Add partitions
+              </Button>
+            </div>
           }
         />
       )}

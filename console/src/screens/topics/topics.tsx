@@ -19,6 +19,7 @@ import {
   usePagedList,
   useParameter,
 } from "../../kit/index.ts";
+import { Count } from "./count.tsx";
 import { CreateTopic } from "./create-topic.tsx";
 import { DeleteTopics } from "./delete-topics.tsx";
 import { HealthTags, healthOf } from "./health.tsx";
@@ -36,7 +37,7 @@ const columns: readonly Column<TopicSummary>[] = [
     title: "Topic",
     sort: "topic_name",
     width: 160,
-    grow: 1,
+    grow: 5,
     cell: (topic) => (
       <>
         <Name>{topic.topic_name}</Name> {topic.is_internal && <Tag>internal</Tag>}{" "}
@@ -48,13 +49,15 @@ const columns: readonly Column<TopicSummary>[] = [
     title: "Records",
     sort: "records",
     isNumber: true,
+    grow: 1,
     width: 120,
-    cell: (topic) => formatNumber(topic.records),
+    cell: (topic) => <Count of={topic.records} />,
   },
   {
     title: "Size",
     sort: "bytes",
     isNumber: true,
+    grow: 1,
     isOptional: true,
     cell: (topic) => formatBytes(topic.bytes),
   },
@@ -62,6 +65,7 @@ const columns: readonly Column<TopicSummary>[] = [
     title: "Partitions",
     sort: "partitions_count",
     isNumber: true,
+    grow: 1,
     isOptional: true,
     cell: (topic) => formatNumber(topic.partitions_count),
   },
@@ -69,13 +73,15 @@ const columns: readonly Column<TopicSummary>[] = [
     title: "Groups",
     sort: "groups_count",
     isNumber: true,
+    grow: 1,
     isOptional: true,
-    cell: (topic) => formatNumber(topic.groups_count),
+    cell: (topic) => <Count of={topic.groups_count} />,
   },
   {
     title: "Replicas",
     sort: "replication_factor",
     isNumber: true,
+    grow: 1,
     isOptional: true,
     cell: (topic) => topic.replication_factor,
   },
@@ -91,11 +97,10 @@ function TopicsSummary({ totals }: { readonly totals: TopicTotals | undefined })
     records !== null && formatCount(records, "record"),
     bytes !== null && `${formatBytes(bytes)} on disk`,
   ].filter(Boolean);
-  const healthy = `${regular === 1 ? "The topic is" : `All ${formatNumber(regular)} topics are`} available and fully replicated.`;
+  const healthy = `${regular === 1 ? "The topic is" : `All ${formatNumber(regular)} topics are`} available, with all replicas in sync.`;
   const detail = (
     <>
-      {figures.join(", ")}
-      {internal_count > 0 && `, including ${formatCount(internal_count, "internal topic")}`}.{" "}
+      {figures.join(", ")}.{" "}
       {problem && <a href={href(["topics"], { show: "unhealthy" })}>Show the affected topics</a>}
     </>
   );

@@ -34,7 +34,11 @@ type TopicSummary = Static<typeof TopicSummary>;
 
 const TopicTotals = Type.Object(
   { topics_count: Type.Integer(), internal_count: Type.Integer(), ...counts },
-  { title: "TopicTotals", description: "Covers all topics, whatever the filter." },
+  {
+    title: "TopicTotals",
+    description:
+      "Ignores `search` and `show`. Partitions, records and bytes leave out internal topics.",
+  },
 );
 
 const filters = {
@@ -190,15 +194,16 @@ function groupCounter({ values, asOfMs }: Known<GroupLag>): (topic: string) => n
 }
 
 function totalsOf(rows: readonly TopicSummary[]): Static<typeof TopicTotals> {
-  const sum = (of: (row: TopicSummary) => number | null): number =>
-    rows.reduce((total, row) => total + (of(row) ?? 0), 0);
+  const regular = rows.filter(filters.regular);
+  const sum = (some: readonly TopicSummary[], count: keyof typeof counts): number =>
+    some.reduce((total, row) => total + (row[count] ?? 0), 0);
   return {
     topics_count: rows.length,
-    internal_count: sum((row) => Number(row.is_internal)),
-    partitions_count: sum((row) => row.partitions_count),
-    under_replicated_count: sum((row) => row.under_replicated_count),
-    offline_count: sum((row) => row.offline_count),
-    records: sum((row) => row.records),
-    bytes: sum((row) => row.bytes),
+    internal_count: rows.length - regular.length,
+    partitions_count: sum(regular, "partitions_count"),
+    under_replicated_count: sum(rows, "under_replicated_count"),
+    offline_count: sum(rows, "offline_count"),
+    records: sum(regular, "records"),
+    bytes: sum(regular, "bytes"),
   };
 }
