@@ -198,7 +198,7 @@ export class AdminRequests {
       const coordinators = takesMany ? answer.coordinators : [{ ...answer, key: rest[0]! }];
       for (const { key, errorCode, errorMessage, nodeId, host, port } of coordinators) {
         if (errorCode !== ErrorCode.NONE && !isPassing(errorCode)) {
-          found.set(key, errorOf(errorCode, errorMessage ?? key));
+          found.set(key, errorOf(errorCode, errorMessage || key));
           continue;
         }
         if (nodeId >= 0) this.cluster.introduce(nodeId, { host, port });

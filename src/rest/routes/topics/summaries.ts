@@ -107,7 +107,9 @@ const listTopicSummaries = clusterRoute(
     const rows = Array.from(topics.values.values(), rowOf);
     const { metadata, data } = pageOf(request, rows.filter(filters[query.show ?? "regular"]), list);
     const names = data.map((row) => row.topic_name);
-    await Promise.all([catalog.offsets.freshen(names), catalog.sizes.freshen(names)]);
+    await Promise.all(
+      [catalog.topics, catalog.offsets, catalog.sizes].map((facts) => facts.freshen(names)),
+    );
     return {
       kind: "TopicSummaryList" as const,
       metadata,
