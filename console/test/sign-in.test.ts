@@ -26,7 +26,9 @@ describe("signing in", needsChromium, () => {
     const page = await browser.open("/topics?search=ord");
     await tabTo(page.getByLabel("User name"));
     const address = page.url();
-    await page.keyboard.type("admin\twrong\n");
+    await page.keyboard.type("admin");
+    await page.keyboard.press("Tab");
+    await page.keyboard.type("wrong\n");
     await page.getByRole("alert").getByText("Wrong user name or password.").waitFor();
     await browser.check(page);
     await page.keyboard.type("admin-secret\n");
