@@ -17,7 +17,7 @@ describe("signing in", needsChromium, () => {
     browser = await ConsoleBrowser.launch(served.url, [provider.url]);
   });
   beforeEach(() => browser.context.clearCookies());
-  after(() => browser.close().finally(() => Promise.all([served.stop(), guarded.close()])));
+  after(() => Promise.all([browser.close().finally(() => served.stop()), guarded.close()]));
 
   const signedInAs = (page: Page, principal: string) =>
     page.getByRole("banner").getByText(principal).waitFor();
@@ -35,7 +35,7 @@ describe("signing in", needsChromium, () => {
     await page.getByRole("row", { name: /orders/ }).waitFor();
     assert.equal(await page.evaluate("document.cookie"), "");
 
-    await browser.context.clearCookies();
+    await browser.context.request.delete(`${served.url}/v3/session`);
     await page.getByText("Your session has ended").waitFor();
     await tabTo(page.getByRole("button", { name: "Token" }));
     await page.keyboard.press("Enter");

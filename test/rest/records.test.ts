@@ -7,6 +7,7 @@ import { withSchemaId } from "../../src/records/schemas/wire-format.ts";
 import type { ShownRecord } from "../../src/rest/routes/records/shown-record.ts";
 import { gofkaAt } from "../cli/verbs/stage.ts";
 import { mockRegistry } from "./mock-registry.ts";
+import { scratchDirectory } from "../support/scratch.ts";
 import { serveNode } from "./served-api.ts";
 
 const registry = await mockRegistry();
@@ -263,6 +264,16 @@ describe("records with a schema", () => {
         ["avro", '{"n":2}', id, null],
         ["hex", "000000000180", null, "doesn't fit schema 1: it's cut short"],
       ],
+    );
+  });
+
+  it("are decoded with the registry of a profile", async (t) => {
+    const set = { XDG_CONFIG_HOME: scratchDirectory(t) };
+    const brokers = api.node.bootstrapServers;
+    await gofka(`profile create p -b ${brokers} --schema-registry ${registry.url}`, { set });
+    assert.equal(
+      (await gofka("consume avro --until end --profile p", { set })).out.split("\n")[1],
+      '{"n":2}',
     );
   });
 

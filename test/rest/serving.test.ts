@@ -245,3 +245,21 @@ it("serves the console's files below the base path", async (t) => {
   assert.match(plain.headers["cache-control"]!, /immutable/);
   assert.equal((await send(`${url}/console/assets/gone.js`)).status, 404);
 });
+
+it("compresses large JSON, except over loopback", async (t) => {
+  const list = Array.from({ length: 5_000 }, (_, n) => `topic-${n}`);
+  const query = { from: Type.String() };
+  const large = route(
+    { ...named("large"), method: "GET", query, response: Type.Unknown() },
+    (request) => {
+      Object.defineProperty(request.raw.socket, "remoteAddress", { value: request.query.from });
+      return list;
+    },
+  );
+  const { url } = await serve(t, { routes: [large] });
+  const options = { headers: { "accept-encoding": "gzip" }, agent: false };
+  const remote = await send(`${url}/v3/large?from=192.0.2.1`, options);
+  assert.deepEqual(JSON.parse(String(gunzipSync(remote.bytes))), list);
+  assert.match(remote.headers["content-type"]!, /^application\/json/);
+  assert.deepEqual((await send(`${url}/v3/large?from=::ffff:127.0.0.1`, options)).body, list);
+});

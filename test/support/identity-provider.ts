@@ -44,7 +44,7 @@ export class IdentityProvider {
       this.#codes.set(code, query);
       const answer = new URLSearchParams({ code, state: query.get("state")! });
       return void response
-        .writeHead(302, { location: `${query.get("redirect_uri")}?${answer}` })
+        .writeHead(302, { location: `${query.get("redirect_uri")}?${answer.toString()}` })
         .end();
     }
     const body =

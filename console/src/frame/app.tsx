@@ -136,7 +136,9 @@ function Frame({ cluster }: Props) {
         <TopBar cluster={cluster} />
         {cluster.is_signed_in && <OutageBanner key={cluster.name} />}
         <main id="main" tabIndex={-1}>
-          {cluster.notice !== null && <p class="dim small cluster-notice">{cluster.notice}</p>}
+          {cluster.is_signed_in && cluster.notice !== null && (
+            <p class="dim small cluster-notice">{cluster.notice}</p>
+          )}
           <Boundary key={page}>
             <Content cluster={cluster} match={match} />
           </Boundary>
@@ -149,7 +151,7 @@ function Frame({ cluster }: Props) {
           </footer>
         )}
       </div>
-      {isSearchOpen.value && <Search cluster={cluster} />}
+      {cluster.is_signed_in && isSearchOpen.value && <Search cluster={cluster} />}
       <Toasts />
     </div>
   );

@@ -2,6 +2,7 @@
 
 import { signal } from "@preact/signals";
 import { href, navigate, segments } from "../address/location.ts";
+import { cluster } from "../api/session.ts";
 
 export const isSearchOpen = signal(false);
 
@@ -11,7 +12,7 @@ export function onShortcut(event: KeyboardEvent): void {
   const hasControl = event.ctrlKey || event.metaKey;
   if (hasControl ? event.key === "k" : event.key === "/" && !isTyping) {
     event.preventDefault();
-    isSearchOpen.value = true;
+    isSearchOpen.value = cluster.value.is_signed_in;
   }
   // Leaving a form would discard what the user has typed.
   const hasForm = document.querySelector("main textarea") !== null;

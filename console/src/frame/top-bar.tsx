@@ -84,16 +84,18 @@ export function TopBar({ cluster }: Props) {
     <header class="top">
       <ClusterChoice cluster={cluster} />
       {cluster.is_read_only && <Tag>Read-only</Tag>}
-      <button
-        type="button"
-        class="find"
-        aria-keyshortcuts="/ Control+K"
-        onClick={() => (isSearchOpen.value = true)}
-      >
-        <Icon name="search" />
-        <span class="clip">Search</span>
-        <kbd aria-hidden="true">/</kbd>
-      </button>
+      {cluster.is_signed_in && (
+        <button
+          type="button"
+          class="find"
+          aria-keyshortcuts="/ Control+K"
+          onClick={() => (isSearchOpen.value = true)}
+        >
+          <Icon name="search" />
+          <span class="clip">Search</span>
+          <kbd aria-hidden="true">/</kbd>
+        </button>
+      )}
       <span class="spacer" />
       <span class="dim small zone">{timeZone.value === "utc" ? "UTC" : localZone()}</span>
       {cluster.principal !== null && cluster.principal !== "User:ANONYMOUS" && (

@@ -1,4 +1,5 @@
 // Runs `gofka console`: starts the server, prints how to reach it, and stops on a signal.
+// The package has this module in a script of its own, so it shares no classes with its caller.
 
 import { once } from "node:events";
 import type { AddressInfo } from "node:net";
@@ -13,7 +14,6 @@ import type { Call } from "../frame/call.ts";
 import { Interruption } from "../signals.ts";
 import { OpenIdClient } from "./open-id.ts";
 import type { ClusterPlan, ConsolePlan } from "./plan.ts";
-import { planOf } from "./plan.ts";
 import { RemoteCluster } from "./remote-cluster.ts";
 import { listen } from "./server.ts";
 
@@ -22,8 +22,11 @@ const EXIT_WITHIN_MS = 1_000;
 
 type Say = Call["say"];
 
-export async function serveConsole(call: Pick<Call, "args" | "terminal" | "say">): Promise<void> {
-  const running = await startConsole(await planOf(call), call.say);
+export async function serveConsole(
+  plan: ConsolePlan,
+  call: Pick<Call, "terminal" | "say">,
+): Promise<void> {
+  const running = await startConsole(plan, call.say);
   const interruption = new Interruption();
   call.terminal.write(running.greeting);
   await once(interruption.signal, "abort");

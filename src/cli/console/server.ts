@@ -5,9 +5,9 @@ import type { RequestListener, Server } from "node:http";
 import { createServer } from "node:http";
 import { createServer as createSecureServer } from "node:https";
 import { errorText } from "../../../protocol/src/base/error-text.ts";
+import { StartRefused } from "../../base/start-refused.ts";
 import { isOwnName } from "../../http/server.ts";
 import { ApiError } from "../../rest/errors.ts";
-import { CommandError } from "../frame/errors.ts";
 
 export type ServerPlan = {
   readonly host: string;
@@ -56,7 +56,7 @@ export async function listen(plan: ServerPlan, handle: RequestListener): Promise
       const isTaken = (error as NodeJS.ErrnoException).code === "EADDRINUSE";
       if (isTaken && plan.port === undefined && port < LAST_PORT) continue;
       const reason = isTaken ? "it's in use; pick another with --port" : errorText(error);
-      throw new CommandError(`cannot listen on port ${port} of ${plan.host}: ${reason}`);
+      throw new StartRefused(`cannot listen on port ${port} of ${plan.host}: ${reason}`);
     }
   }
 }

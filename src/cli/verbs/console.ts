@@ -46,7 +46,9 @@ command prints a secret address that signs you in with it.`,
     "console --host :: --allow-host tools.example.com --base-path /kafka",
   ],
   async run(call) {
+    const { planOf } = await import("../console/plan.ts");
+    const plan = await planOf(call);
     const { serveConsole } = await import("../console/serve.ts");
-    await serveConsole(call);
+    await serveConsole(plan, call);
   },
 });

@@ -14,6 +14,7 @@ import { chooseNames, isPattern } from "./choose.ts";
 import type { Terminal } from "../frame/terminal.ts";
 import { visible } from "../frame/text.ts";
 import { verb } from "../frame/verb.ts";
+import { chosenProfile } from "../profiles/choice.ts";
 import { Interruption } from "../signals.ts";
 import type { ShownRecord } from "../../records/json-line.ts";
 import type { Reading } from "../records/read-range.ts";
@@ -59,7 +60,8 @@ export const command = verb({
       value: "FILTER",
     },
     "--schema-registry": {
-      description: "decode Avro, Protobuf and JSON Schema records to JSON with this registry",
+      description:
+        "decode Avro, Protobuf and JSON Schema records to JSON with this registry (default: the profile's)",
       value: "URL",
     },
     "--format": {
@@ -140,8 +142,8 @@ async function filterOf(args: Args): Promise<RecordFilter> {
 }
 
 async function decodingOf(args: Args, terminal: Terminal) {
-  const url = args.text("--schema-registry");
-  if (url === undefined) return undefined;
+  const url = args.text("--schema-registry") ?? chosenProfile(args)?.schemaRegistryUrl;
+  if (url === undefined || url === null) return undefined;
   const { schemaDecoding } = await import("../records/schema-decoding.ts");
   return schemaDecoding(url, (sentence) => terminal.writeError(`${visible(sentence)}\n`));
 }

@@ -110,7 +110,7 @@ describe("OpenID Connect", () => {
   async function signIn(url: string, page = "", edit = (callback: string) => callback) {
     const query = new URLSearchParams({ cluster: brokers, page });
     await send(`${url}/v3/session`);
-    const begun = await send(`${url}/login/openid?${query}`);
+    const begun = await send(`${url}/login/openid?${query.toString()}`);
     const callback = (await send(begun.headers.location!)).headers.location!;
     const finished = await send(edit(callback), { headers: cookiesOf(begun) });
     return { location: finished.headers.location, cookie: cookiesOf(finished) };

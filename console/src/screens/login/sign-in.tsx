@@ -90,20 +90,20 @@ function CredentialsForm({ cluster, onSignedIn, method }: Props & { readonly met
 export function SignIn({ cluster, onSignedIn }: Props) {
   const methods = (["password", "token"] as const).filter((each) => cluster.logins.includes(each));
   const [method, setMethod] = useState(methods[0]);
-  const [failure] = useState(failures[location.hash]);
+  const [failure, setFailure] = useState(failures[location.hash]);
   const card = useRef<HTMLDivElement>(null);
   useLayoutEffect(() => {
     if (failure) history.replaceState(null, "", location.pathname + location.search);
     // Runs after the frame has moved the focus to the page.
     queueMicrotask(() => card.current?.querySelector<HTMLElement>("a, input")?.focus());
-  }, [failure]);
+  }, []);
   return (
-    <div class="sign-in stack" ref={card}>
+    <div class="sign-in stack" ref={card} onSubmit={() => setFailure(undefined)}>
       <div class="sign-in-title">
         <Icon name="lock" />
         <h1>Sign in</h1>
         <p class="dim">
-          Your login for <Name>{cluster.name}</Name> decides what you can see and do.
+          Use your own login for <Name>{cluster.name}</Name>.
         </p>
       </div>
       {failure && <Notice tone="bad">{failure}</Notice>}
@@ -133,6 +133,7 @@ export function SignIn({ cluster, onSignedIn }: Props) {
           it.
         </Notice>
       )}
+      {cluster.notice !== null && <p class="sign-in-note dim small">{cluster.notice}</p>}
     </div>
   );
 }
