@@ -36,10 +36,11 @@ describe("overview, history and timeline", needsChromium, () => {
   });
   after(async () => {
     await admin.disconnect();
-    await browser
-      .close()
-      .finally(() => api.close())
-      .finally(() => cluster.stop());
+    try {
+      await browser.close();
+    } finally {
+      await Promise.all([api.close(), cluster.stop()]);
+    }
   });
 
   test("welcomes a newcomer, and creates sample data", async () => {
@@ -134,6 +135,6 @@ describe("overview, history and timeline", needsChromium, () => {
     await page.keyboard.press("Enter");
     await page.waitForURL(/at=1577876405000/);
     await page.getByRole("link", { name: "Partitions" }).click();
-    await page.getByText(/They're recorded from \d/).waitFor();
+    await page.getByText(/The record starts at \d/).waitFor();
   });
 });

@@ -178,7 +178,7 @@ export function groupAt(
     .filter((event) => event.what === "rebalance");
   const rebalance = later.findLast((event) => event.atMs <= atMs);
   const unknown = (gap: string): GroupSnapshot => ({ rebalance, finished, members: null, gap });
-  if (finished === undefined) return unknown("No rebalance of this group is recorded until then.");
+  if (finished === undefined) return unknown("No earlier rebalance is recorded.");
   // A rebalance names the generation that it ends, which shows whether any are missing in between.
   const [next] = later;
   if (next !== undefined && next.generation > finished.generation) {

@@ -44,7 +44,7 @@ export function verdictOf(health: ClusterHealth): Verdict {
       : [`${counted(lacking.length, "partition")} ${have} replicas out of sync`];
   const troubles = [...ofNodes, ...ofReplicas].join(" and ");
   if (troubles !== "") {
-    // A silent node still counts as the leader of its partitions.
+    // The metadata still names a silent node as the leader of its partitions.
     const headline = asSentence(
       silent.length > 0 ? troubles : `every partition has a leader, but ${troubles}`,
     );

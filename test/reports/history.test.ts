@@ -163,7 +163,7 @@ describe("past states", () => {
     const events = [began(10, 0), ended(20, 1)];
     const gapAt = (...args: Parameters<typeof groupAt>) => groupAt(...args).gap ?? "known";
     assert.equal(gapAt(events, 25, assigned, []), "known");
-    assert.match(gapAt(events, 15, undefined, []), /^No rebalance/);
+    assert.match(gapAt(events, 15, undefined, []), /^No earlier rebalance/);
     assert.match(gapAt(events, 25, undefined, []), /older than/);
     assert.match(gapAt(events, 25, { ...assigned, members: null }, []), /too large/);
     assert.match(gapAt(events, 25, assigned, [2]), /^Node 2 isn't responding/);

@@ -151,13 +151,10 @@ describe("history routes", () => {
       );
       await consumer.disconnect();
       const [{ topics }] = (await get(`${path}/moment?at_ms=${atMs}`)).members;
-      assert.deepEqual(
-        topics.map(Object.values).sort(),
-        [
-          ["orders", "0-3"],
-          ["secret", "0"],
-        ].sort(),
-      );
+      assert.deepEqual(Object.fromEntries(topics.map(Object.values)), {
+        orders: "0-3",
+        secret: "0",
+      });
       const earlier = await get(`${path}/moment?at_ms=${atMs - 60_000}`);
       assert.deepEqual([earlier.members, earlier.members_coverage.since_ms], [null, atMs]);
       assert.deepEqual((await get(`${path}/moment?at_ms=${2 ** 50}`)).members, []);

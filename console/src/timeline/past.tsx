@@ -65,7 +65,7 @@ export function Gap({ what, coverage: { gap, since_ms: sinceMs }, atMs }: GapPro
         {gap}{" "}
         {isLater && (
           <>
-            They're recorded from <Time ms={sinceMs} /> on.
+            The record starts at <Time ms={sinceMs} />.
           </>
         )}
       </Empty>

@@ -73,7 +73,7 @@ function ticksOf({ fromMs, toMs }: Period): number[] {
 /** Shows the day if the period is longer than one, and the time otherwise. */
 function tickText(ms: number, { fromMs, toMs }: Period): string {
   // The extra hour keeps the day right after the clocks were set back.
-  if (toMs - fromMs > 24 * HOUR_MS) return toInputTime(ms + HOUR_MS).split("T")[0]!;
+  if (toMs - fromMs > 24 * HOUR_MS) return /\d\d-\d\d(?=T)/.exec(toInputTime(ms + HOUR_MS))![0];
   return toInputTime(ms, "minutes").split("T")[1]!;
 }
 

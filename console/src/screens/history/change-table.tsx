@@ -16,6 +16,7 @@ import {
   setMoment,
   Summary,
   Time,
+  useOptionalParameter,
   usePagedList,
   useParameter,
   visibleText,
@@ -101,6 +102,8 @@ export function ChangeTable({ filter, actions, hasSummary = false }: Props) {
   const [chosen, setType] = useParameter("type");
   const [type] = types.find(([value]) => value === chosen) ?? types[0];
   const atMs = moment.value;
+  // The details show the cause, so the list can use its room.
+  const isOpen = useOptionalParameter("open") !== null;
   // Change notices refresh the list, and a search through the nodes' files isn't free.
   const list = usePagedList(
     "listChanges",
@@ -138,7 +141,7 @@ export function ChangeTable({ filter, actions, hasSummary = false }: Props) {
         label="Changes"
         list={list}
         rowKey={keyOf}
-        columns={columnsFor(list.loadedRows)}
+        columns={columnsFor(list.loadedRows).filter(({ isOptional }) => !(isOptional && isOpen))}
         detail={(change) => <ChangeDetail change={change} />}
         actions={
           <div class="row">

@@ -66,20 +66,23 @@ function originOf(by: HistoryEvent | undefined) {
   return { since_ms: by?.atMs ?? null, because: by === undefined ? null : reasonOf(by) };
 }
 
+function snapshotsOf(topic: DescribedTopic | undefined): PartitionSnapshot[] {
+  return (topic?.partitions ?? []).map(({ partition, leader, replicas, isr }) => ({
+    partition,
+    leader,
+    replicas,
+    inSync: isr,
+    by: undefined,
+  }));
+}
+
 /** Returns the partitions that existed at `atMs`. */
 function existingAt(
   events: readonly HistoryEvent[],
   atMs: number,
   now: DescribedTopic | undefined,
 ) {
-  const current =
-    now?.partitions.map(({ partition, leader, replicas, isr }) => ({
-      partition,
-      leader,
-      replicas,
-      inSync: isr,
-    })) ?? [];
-  return partitionsAt(events, atMs, current).filter(({ leader }) => leader !== null);
+  return partitionsAt(events, atMs, snapshotsOf(now)).filter(({ leader }) => leader !== null);
 }
 
 function partitionData(topic: string, each: PartitionSnapshot): Static<typeof PastPartition> {
@@ -171,29 +174,36 @@ async function allPartitionsAt(caller: Caller, atMs: number) {
     .filter((event) => event.what === "partitions")
     .filter((event) => !isInternal(event));
   const changes = Map.groupBy(events, ({ topic }) => topic);
-  const names = new Set([...topics.keys(), ...changes.keys()]);
-  const past = [...names]
-    .filter((name) => topics.get(name)?.isInternal !== true)
-    .map((name) => [name, existingAt(changes.get(name) ?? [], atMs, topics.get(name))] as const)
-    .filter(([, partitions]) => partitions.length > 0);
-  return { partitions: summaryOf(past), partitions_coverage: coverage };
+  function* past(): Generator<readonly [string, readonly PartitionSnapshot[]]> {
+    for (const [name, own] of changes) yield [name, existingAt(own, atMs, topics.get(name))];
+    for (const [name, topic] of topics) {
+      if (!topic.isInternal && !changes.has(name)) yield [name, snapshotsOf(topic)];
+    }
+  }
+  return { partitions: summaryOf(past()), partitions_coverage: coverage };
 }
 
 function summaryOf(
-  topics: readonly (readonly [string, readonly PartitionSnapshot[]])[],
+  topics: Iterable<readonly [string, readonly PartitionSnapshot[]]>,
 ): Static<typeof PastPartitions> {
-  const counts = { partition_count: 0, offline_count: 0, under_replicated_count: 0 };
+  const counts = {
+    topic_count: 0,
+    partition_count: 0,
+    offline_count: 0,
+    under_replicated_count: 0,
+  };
   const brokers = new Map<
     number,
     { broker_id: number; leader_count: number; replica_count: number }
   >();
   const troubled: Static<typeof PastPartition>[] = [];
   for (const [topic, partitions] of topics) {
+    if (partitions.length > 0) counts.topic_count += 1;
     counts.partition_count += partitions.length;
     for (const each of partitions) {
       for (const id of each.replicas) {
-        const broker = brokers.get(id) ?? { broker_id: id, leader_count: 0, replica_count: 0 };
-        brokers.set(id, broker);
+        if (!brokers.has(id)) brokers.set(id, { broker_id: id, leader_count: 0, replica_count: 0 });
+        const broker = brokers.get(id)!;
         broker.replica_count += 1;
         if (id === each.leader) broker.leader_count += 1;
       }
@@ -203,7 +213,7 @@ function summaryOf(
       if (troubled.length < TROUBLED_MAX) troubled.push(partitionData(topic, each));
     }
   }
-  return { topic_count: topics.length, ...counts, brokers: [...brokers.values()], troubled };
+  return { ...counts, brokers: [...brokers.values()], troubled };
 }
 
 // ---------------------------------------------------------------- a topic

@@ -4,7 +4,7 @@
 import Type from "typebox";
 import type { Static } from "typebox";
 import { AclOperationTypes } from "../../../../clients/node/src/index.ts";
-import { monotonicMs, wallMs } from "../../../../protocol/src/base/timers.ts";
+import { monotonicMs, pause, wallMs } from "../../../../protocol/src/base/timers.ts";
 import type { HealthOptions, ShortTopic } from "../../../reports/health.ts";
 import { checkClusterHealth, shortTopics } from "../../../reports/health.ts";
 import type { Curves } from "../../../reports/series.ts";
@@ -29,6 +29,8 @@ const REUSE_MS_PER_1000 = 160;
 const SETTINGS_REST_MS = { min: 30_000, perTopic: 60 };
 /** With more topics, the overview doesn't wait for their settings. */
 const FEW_TOPICS = 200;
+/** Delay of a background load. The current response goes first, since both use one connection. */
+const LOAD_LATER_MS = 500;
 
 const Sentences = (description: string) => Type.Array(Type.String(), { description });
 const Count = Type.Integer();
@@ -65,6 +67,8 @@ const Overview = Type.Object(
   { title: "GofkaOverview" },
 );
 
+type Figures = Omit<Static<typeof Overview>, "changes">;
+
 export const getOverview = clusterRoute(
   {
     id: "getOverview",
@@ -82,12 +86,11 @@ class Overviews {
   readonly #caller: Caller;
   readonly #catalog: Catalog;
   /** `versions` is the watcher's, as text. Times are monotonic. */
-  #last:
-    | { versions: string; untilMs: number; overview: Promise<Static<typeof Overview>> }
-    | undefined;
+  #last: { versions: string; untilMs: number; overview: Promise<Figures> } | undefined;
   #short = { versions: "", untilMs: 0, topics: [] as readonly ShortTopic[] };
   /** Time series of the current step, by group id. */
   #curves = { step: 0, bySubject: new Map<string, Curves | undefined>() };
+  #isClosed = false;
 
   constructor(caller: Caller) {
     this.#caller = caller;
@@ -112,9 +115,11 @@ class Overviews {
     return { ...(await this.#last.overview), changes: changes.map(changeData) };
   }
 
-  close(): void {}
+  close(): void {
+    this.#isClosed = true;
+  }
 
-  async #build({ cluster, recent }: Watched, versions: string): Promise<Static<typeof Overview>> {
+  async #build({ cluster, recent }: Watched, versions: string): Promise<Figures> {
     const admin = this.#caller.admin.withTimeout(NODE_TIMEOUT_MS);
     const [operations, known] = await Promise.all([
       admin.describeClusterOperations(),
@@ -157,13 +162,19 @@ class Overviews {
           ? null
           : sizes.values.values().reduce((sum, { bytes }) => sum + bytes, 0),
       ...groups,
-      changes: [],
     };
   }
 
   /** The health is worth showing even if the groups can't be loaded. */
   async #groups(curvesOf: (group: string) => Promise<Curves | undefined>) {
-    const { groups, lags } = this.#catalog;
+    const { topics, groups, lags } = this.#catalog;
+    if (topics.isLarge && groups.known.asOfMs === null && groups.known.error === null) {
+      // A large cluster's first overview doesn't wait for its groups.
+      void pause(LOAD_LATER_MS)
+        .then(() => groups.soon())
+        .catch(() => {});
+      return { group_count: null, lagging_groups: null, hidden: [] };
+    }
     const listed = await groups.soon();
     const { asOfMs, error } = await lags.soon();
     const failure = listed.error ?? error;
@@ -199,10 +210,12 @@ class Overviews {
     short.versions = versions;
     short.untilMs =
       monotonicMs() + Math.max(SETTINGS_REST_MS.min, count * SETTINGS_REST_MS.perTopic);
-    const loading = shortTopics(...args).then((topics) => (short.topics = topics));
-    if (isFew) return await loading;
+    const load = async () => (short.topics = await shortTopics(...args));
+    if (isFew) return await load();
     // The previous result stays in place after a failure.
-    loading.catch(() => {});
+    pause(LOAD_LATER_MS)
+      .then(() => (this.#isClosed ? undefined : load()))
+      .catch(() => {});
     return short.topics;
   }
 }
