@@ -130,6 +130,15 @@ describe("the package", () => {
     }
   });
 
+  it("includes gofka console", async (t) => {
+    await using node = await library.Gofka.start();
+    const main = join(project.folder, "node_modules/gofka/dist/main.js");
+    const served = runProgram(t, [main, "console", "--port", "0", "-b", node.bootstrapServers]);
+    const [url] = await served.heard(/http:\/\/\S+\/console\//);
+    assert.match(await (await fetch(url)).text(), /<title>Gofka<\/title>/);
+    assert.equal((await fetch(new URL("/v3/clusters", url))).status, 200);
+  });
+
   it("runs the example for Node's test runner", () => {
     const example = "node-test.test.mjs";
     cpSync(join(root, "docs/examples", example), join(project.folder, example));

@@ -14,6 +14,7 @@ import type { TlsSettings } from "../../protocol/src/base/tls-settings.ts";
 import { isLoopback } from "../base/loopback.ts";
 import type { HttpSettings } from "../config/http-config.ts";
 import { apiPaths, ApiRelay } from "./api-relay.ts";
+import { onClientError } from "./client-errors.ts";
 import type { AskNode } from "./node-link.ts";
 import { linkToNode } from "./node-link.ts";
 import type { HttpResponse, Route } from "./route.ts";
@@ -123,6 +124,7 @@ export function httpServer(
       });
   });
   server.setTimeout(silentMs);
+  if (api !== undefined) server.on("clientError", onClientError);
   return server;
 }
 

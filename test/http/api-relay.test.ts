@@ -96,6 +96,16 @@ describe("the relay to the API thread", () => {
     assert.equal((await get("/v3/x")).status, 200);
   });
 
+  it("explains a URL that is too long, and rejects garbage as Node does", async (t) => {
+    const { server, get } = await serve(t);
+    const { status, body } = await get(`/v3/${"a".repeat(500_000)}`);
+    assert.deepEqual([status, body.error_code], [431, 431]);
+    const socket = connect((server.address() as AddressInfo).port, "127.0.0.1");
+    socket.write("\0\r\n\r\n");
+    const expected = "HTTP/1.1 400 Bad Request\r\nConnection: close\r\n\r\n";
+    assert.equal(String(await socket.toArray()), expected);
+  });
+
   it("answers health checks while many streams are open and the API thread is stuck", async (t) => {
     const { open, get, relay } = await serve(t);
     const streams = await Promise.all(Array.from({ length: 80 }, () => open("/v3/echo")));
