@@ -13,20 +13,17 @@ import { Gofka } from "../src/library/index.ts";
 import { createApi } from "../src/rest/app.ts";
 import { openCluster } from "../test/rest/served-api.ts";
 import { bundleConsole } from "./bundle.ts";
-import { fillShop, shopRecord, shopSettings } from "./test/shop.ts";
+import { fillShop, shopSettings, takeOrders } from "./test/shop.ts";
 
 const RELOAD_PATH = "/reload";
 const prelude = `globalThis.reloads ??= Object.assign(new EventSource("${RELOAD_PATH}"), { onmessage: () => location.reload() });`;
 
-/** Starts a node with the demo shop, which gets five orders a second. Returns its address. */
+/** Starts a node with the demo shop, which keeps getting orders. Returns its address. */
 async function startShop(): Promise<string> {
   const { bootstrapServers } = await Gofka.start({ config: shopSettings });
   const kafka = new Kafka({ brokers: bootstrapServers });
   await fillShop(kafka);
-  const producer = kafka.producer();
-  let order = 6_000;
-  const send = () => producer.send({ topic: "orders", messages: [shopRecord("orders", order++)] });
-  setInterval(() => void send().catch(console.error), 200);
+  takeOrders(kafka);
   return bootstrapServers;
 }
 

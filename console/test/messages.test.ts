@@ -67,10 +67,10 @@ describe("messages in the console", needsChromium, () => {
 
   test("lists the newest, loads more, and opens one by keyboard", async () => {
     const page = await browser.open("/topics/orders");
-    await page.getByText("The newest 100 of 250 messages.").waitFor();
+    await page.getByText("The newest 100 of 250 records.").waitFor();
     await tabTo(button(page, "Load more"));
     await page.keyboard.press("Enter");
-    await page.getByText("The newest 200 of 250 messages.").waitFor();
+    await page.getByText("The newest 200 of 250 records.").waitFor();
     assert.equal(await gridOf(page).getAttribute("aria-rowcount"), "201");
     assert.ok((await gridOf(page).getByRole("row").count()) < 60);
     await tabTo(gridOf(page));
@@ -107,7 +107,7 @@ describe("messages in the console", needsChromium, () => {
       .waitFor();
     await filter.fill("value.total > 247");
     await filter.press("Enter");
-    await page.getByText("3 matches. Searched 50 messages").waitFor();
+    await page.getByText("3 matches. Searched 50 records").waitFor();
     await button(page, "Export").click();
     const [download] = await Promise.all([
       page.waitForEvent("download"),
@@ -170,7 +170,7 @@ describe("messages in the console", needsChromium, () => {
     await firstRow(page, "first").waitFor();
     await button(page, "Resume").click();
     await firstRow(page, "third").waitFor();
-    await page.getByText("3 new messages").waitFor();
+    await page.getByText("3 new records").waitFor();
   });
 
   test("produces by keyboard, and rejects invalid JSON", async () => {
@@ -217,8 +217,8 @@ describe("messages in the console", needsChromium, () => {
       .getByLabel("Choose a file")
       .setInputFiles({ name: "a.jsonl", mimeType: "text/plain", buffer });
     await page.getByLabel("Keep the partitions").check();
-    await button(page, "Produce 1,202 messages").click();
-    await page.getByText("Wrote 1,200 of 1,202 messages, and rejected 2.").waitFor();
+    await button(page, "Produce 1,202 records").click();
+    await page.getByText("Wrote 1,200 of 1,202 records, and rejected 2.").waitFor();
     const rejected = page.getByRole("grid", { name: "Rejected messages" });
     await rejected.getByRole("row", { name: /Line 3 .*isn't valid JSON/ }).waitFor();
     await rejected.getByRole("row", { name: /Line 4 .*partition/i }).waitFor();

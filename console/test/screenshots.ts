@@ -8,7 +8,7 @@ import { join } from "node:path";
 import { parseArgs } from "node:util";
 import { ConsoleBrowser } from "./browser.ts";
 import { contactSheet } from "./contact-sheet.ts";
-import { serveShop } from "./shop.ts";
+import { serveShop, takeOrders } from "./shop.ts";
 
 const screens = [
   ...["/", "/topics", "/topics/orders", "/topics/orders/produce"],
@@ -25,6 +25,7 @@ const { values, positionals } = parseArgs({
 });
 mkdirSync(values.out, { recursive: true });
 const shop = await serveShop();
+const stopOrders = takeOrders(shop.kafka);
 const browser = await ConsoleBrowser.launch(shop.url);
 try {
   for (const path of positionals.length > 0 ? positionals : screens) {
@@ -37,5 +38,6 @@ try {
     console.log(`${name}.png`);
   }
 } finally {
+  await stopOrders();
   await Promise.all([browser.close(), shop.close()]);
 }

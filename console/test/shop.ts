@@ -171,6 +171,21 @@ export async function fillShop(kafka: Kafka): Promise<() => Promise<unknown>> {
   return () => Promise.all(members.map((consumer) => consumer.disconnect()));
 }
 
+/** Writes new orders, at a rate that rises and falls. Returns a function that stops it. */
+export function takeOrders(kafka: Kafka): () => Promise<void> {
+  const producer = kafka.producer();
+  let order = topics.orders!.records;
+  const timer = setInterval(() => {
+    const length = Math.round(3 + 2 * Math.sin(Date.now() / 20_000));
+    const messages = Array.from({ length }, () => shopRecord("orders", order++));
+    producer.send({ topic: "orders", messages }).catch(console.error);
+  }, 500);
+  return () => {
+    clearInterval(timer);
+    return producer.disconnect();
+  };
+}
+
 /** The node's settings for the shop: ACLs are on, and clients without a login may do anything. */
 export const shopSettings = {
   "authorizer.class.name": "org.apache.kafka.metadata.authorizer.StandardAuthorizer",

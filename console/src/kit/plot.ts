@@ -43,7 +43,7 @@ export function createPlot(element: HTMLElement, options: PlotOptions): uPlot {
     width,
     height,
     ms: 1,
-    padding: [8, 16, 0, 0],
+    padding: [8, 26, 0, 0],
     legend: { show: false },
     cursor: { y: false, drag: { x: false, y: false } },
     ...(options.isUtc && { tzDate: (ms) => uPlot.tzDate(new Date(ms), "Etc/UTC") }),

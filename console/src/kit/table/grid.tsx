@@ -1,7 +1,7 @@
 // The scrolling part of a table. Only the rows in view are in the page. The grid is one tab stop:
 // arrows move the active row, and Tab continues to that row's links and buttons.
 
-import { useId, useLayoutEffect } from "preact/hooks";
+import { useId, useLayoutEffect, useMemo } from "preact/hooks";
 import { Icon } from "../icon.tsx";
 import { useWidth } from "../sizes.ts";
 import type { Column } from "./columns.ts";
@@ -33,6 +33,14 @@ export type GridProps<Row> = {
 };
 
 const CONTROLS = "a, button, input, select";
+
+/** Gives a cell whose text is cut off a tooltip. */
+function revealCell({ target }: MouseEvent): void {
+  const cell = (target as Element).closest<HTMLElement>("[role=gridcell]");
+  if (cell === null) return;
+  if (cell.scrollWidth > cell.clientWidth) cell.title = cell.textContent;
+  else cell.removeAttribute("title");
+}
 
 function toggle<Row>({ selection, rowKey }: GridProps<Row>, row: Row | undefined): void {
   if (selection === undefined || row === undefined) return;
@@ -145,6 +153,12 @@ function GridRow<Row>({ grid, columns, index, activeId, onPoint }: RowProps<Row>
   );
 }
 
+/** Scrolling renders only the rows that come into view. */
+function StableRow<Row>(props: RowProps<Row>) {
+  const { grid, columns, index, activeId } = props;
+  return useMemo(() => <GridRow {...props} />, [grid, columns, index, activeId]);
+}
+
 export function Grid<Row>(props: GridProps<Row>) {
   const { count, rowAt, rowKey, selection, maxRows } = props;
   const keyAt = (index: number): string | undefined => {
@@ -153,12 +167,17 @@ export function Grid<Row>(props: GridProps<Row>) {
   };
   const view = useViewport(count, keyAt, props.order);
   const { ref, from, to, active } = view;
-  const { columns, style } = fitColumns(props.columns, useWidth(ref), selection !== undefined);
+  const width = useWidth(ref);
+  const { columns, style } = useMemo(
+    () => fitColumns(props.columns, width, selection !== undefined),
+    [props, width],
+  );
   const activeId = useId();
   useLayoutEffect(() => props.onView?.(from, to), [from, to]);
   useLayoutEffect(() => {
     for (const control of ref.current!.lastElementChild!.querySelectorAll<HTMLElement>(CONTROLS)) {
-      control.tabIndex = control.closest("[role=row]")!.id === activeId ? 0 : -1;
+      const tabIndex = control.closest("[role=row]")!.id === activeId ? 0 : -1;
+      if (control.tabIndex !== tabIndex) control.tabIndex = tabIndex;
     }
   });
   const indexes = Array.from({ length: Math.max(0, to - from) }, (_, index) => from + index);
@@ -174,6 +193,7 @@ export function Grid<Row>(props: GridProps<Row>) {
       aria-activedescendant={active >= from && active < to ? activeId : undefined}
       style={{ ...style, maxHeight: maxRows && `${(maxRows + 1.5) * ROW_PX}px` }}
       onScroll={view.onScroll}
+      onMouseOver={revealCell}
       onKeyDown={(event) => onKey(event, props, view)}
     >
       <div role="row" aria-rowindex={1} class="headings">
@@ -192,7 +212,7 @@ export function Grid<Row>(props: GridProps<Row>) {
         style={{ height: `${count * ROW_PX}px` }}
       >
         {indexes.map((index) => (
-          <GridRow
+          <StableRow
             key={keyAt(index) ?? index}
             grid={props}
             columns={columns}

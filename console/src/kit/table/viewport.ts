@@ -4,7 +4,7 @@ import { useLayoutEffect, useRef, useState } from "preact/hooks";
 
 /** The same as `--row` in table.css. */
 export const ROW_PX = 36;
-const SPARE_ROWS = 6;
+const SPARE_ROWS = 4;
 /** The distance in rows within which a row is looked for after the list has changed. */
 const ANCHOR_RANGE = 500;
 

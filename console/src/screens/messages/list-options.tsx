@@ -107,11 +107,23 @@ export function ListOptions({ selection }: Props) {
   const props = { selection, onClose: () => setOpen(undefined) };
   return (
     <>
-      <Button kind="quiet" isCompact icon="settings" onClick={() => setOpen("display")}>
-        Display
+      <Button
+        kind="quiet"
+        isCompact
+        icon="settings"
+        onClick={() => setOpen("display")}
+        label="Display"
+      >
+        <span class="hide-small">Display</span>
       </Button>
-      <Button kind="quiet" isCompact icon="download" onClick={() => setOpen("export")}>
-        Export
+      <Button
+        kind="quiet"
+        isCompact
+        icon="download"
+        onClick={() => setOpen("export")}
+        label="Export"
+      >
+        <span class="hide-small">Export</span>
       </Button>
       {open === "display" && <DisplayDialog {...props} />}
       {open === "export" && <ExportDialog {...props} />}

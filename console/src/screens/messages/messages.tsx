@@ -30,7 +30,7 @@ type Props = { readonly selection: Selection; readonly run: string };
 function scanSentence({ filter, from }: Selection, state: ScanState): string {
   const { records, matched, scanned, remaining, status, tookMs } = state;
   if (records === undefined) return "";
-  const all = formatCount(scanned + remaining, "message");
+  const all = formatCount(scanned + remaining, "record");
   const dropped =
     matched > records.length ? ` The list keeps the last ${formatNumber(records.length)}.` : "";
   if (filter !== "") {
@@ -42,7 +42,7 @@ function scanSentence({ filter, from }: Selection, state: ScanState): string {
   if (status !== "complete") return `The ${order} ${formatNumber(matched)} of ${all}.${dropped}`;
   return matched === 0
     ? "No messages."
-    : `${formatCount(matched, "message")}, ${order} first.${dropped}`;
+    : `${formatCount(matched, "record")}, ${order} first.${dropped}`;
 }
 
 function NothingFound({ selection, status }: Pick<Props, "selection"> & Pick<ScanState, "status">) {
@@ -98,7 +98,7 @@ function SearchResults({ selection, run }: Props) {
 }
 
 function tailSentence({ received, skipped, perSecond }: TailState, isPaused: boolean): string {
-  const total = formatCount(received + skipped, "new message");
+  const total = formatCount(received + skipped, "new record");
   const rate = isPaused || perSecond === 0 ? "" : `, ${formatNumber(perSecond)} a second`;
   const gaps = skipped === 0 ? "" : ` Skipped ${formatNumber(skipped)} to keep up.`;
   return `${total}${rate}.${gaps}`;

@@ -126,7 +126,7 @@ function Outcome({
       {status !== "complete" && <Progress label="Messages sent" value={done} max={total} />}
       <div role="status" aria-busy={isRunning}>
         <Notice tone={rejected.length > 0 ? "warn" : status === "complete" ? "ok" : "info"}>
-          Wrote {formatNumber(done - rejected.length)} of {formatCount(total, "message")}
+          Wrote {formatNumber(done - rejected.length)} of {formatCount(total, "record")}
           {rejected.length > 0 && `, and rejected ${formatNumber(rejected.length)}`}.{" "}
           {!isRunning && <a href={href(["topics", topic])}>View the messages</a>}
         </Notice>
@@ -134,7 +134,7 @@ function Outcome({
       {failure && (
         <Notice tone="bad">
           {visibleText(asSentence(failure.message))} The next{" "}
-          {formatCount(failure.records, "message")} may or may not have been written. If you
+          {formatCount(failure.records, "record")} may or may not have been written. If you
           continue, they're sent again.
         </Notice>
       )}
@@ -159,7 +159,7 @@ function FileUpload({ topic, text }: { readonly topic: string; readonly text: st
     ? "Stop"
     : hasStarted
       ? "Continue"
-      : `Produce ${formatCount(items.length, "message")}`;
+      : `Produce ${formatCount(items.length, "record")}`;
   return (
     <>
       <div class="row">

@@ -101,7 +101,7 @@ function PartFields({ label, part, subject, showsProblem, onChange }: PartProps)
     <div class="produce-part">
       <TextField
         label={label}
-        rows={label === "Key" ? 1 : 12}
+        rows={label === "Key" ? 1 : 10}
         isCode
         disabled={encoding === "null"}
         value={encoding === "null" ? "" : text}

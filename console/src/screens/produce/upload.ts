@@ -43,7 +43,7 @@ export class Upload {
     if (!this.#isAbandoned) return;
     const [done, total] = [this.state.peek().done, this.#items.length];
     toast(
-      `The upload stopped after ${formatNumber(done)} of ${formatCount(total, "message")}.`,
+      `The upload stopped after ${formatNumber(done)} of ${formatCount(total, "record")}.`,
       "warn",
     );
   }
