@@ -11,6 +11,9 @@ import { ConsoleBrowser, needsChromium, tabTo } from "./browser.ts";
 
 const GROUPS = ["a/b", "x.js", "..", "~%2F?#", "<b>bold</b>"];
 
+/** The records have old timestamps. */
+const config = { "log.retention.ms": -1 };
+
 let dataDir: string;
 let node: Gofka;
 let api: Awaited<ReturnType<typeof serveApiWith>>;
@@ -45,7 +48,7 @@ const row = (page: Page, name: string) => page.getByRole("row", { name });
 describe("the console's frame, below a base path", needsChromium, () => {
   before(async () => {
     dataDir = mkdtempSync(join(tmpdir(), "gofka-console-"));
-    node = await Gofka.start({ dataDir });
+    node = await Gofka.start({ dataDir, config });
     await produce("first");
     await using admin = new Kafka({ brokers: node.bootstrapServers }).admin();
     const partitions = [{ partition: 0, offset: 0 }];
@@ -137,7 +140,7 @@ describe("the console's frame, below a base path", needsChromium, () => {
     await node.stop();
     await banner.getByText(/The cluster is unavailable since \d/).waitFor();
     await row(page, "first").waitFor();
-    node = await Gofka.start({ dataDir, port: node.port });
+    node = await Gofka.start({ dataDir, config, port: node.port });
     await produce("second");
     await row(page, "second").waitFor();
     await banner.getByText("since").waitFor({ state: "detached" });

@@ -55,7 +55,7 @@ async function stored(topic: string, offset: number): Promise<unknown[]> {
 
 describe("messages in the console", needsChromium, () => {
   before(async () => {
-    api = await serveNode();
+    api = await serveNode({ config: { "log.retention.ms": -1 } });
     producer = api.kafka.producer();
     await addRecords();
     browser = await ConsoleBrowser.launch(api.url);
