@@ -3,21 +3,36 @@
 import assert from "node:assert/strict";
 import { after, before, beforeEach, describe, test } from "node:test";
 import type { Page } from "playwright-core";
+import type { Cluster } from "../../src/rest/cluster.ts";
 import { runConsole, startGuardedNode } from "../../test/cli/console/guarded-node.ts";
+import { openCluster, serveApi } from "../../test/rest/served-api.ts";
 import { ConsoleBrowser, needsChromium, tabTo } from "./browser.ts";
 
 describe("signing in", needsChromium, () => {
   let guarded: Awaited<ReturnType<typeof startGuardedNode>>;
   let served: Awaited<ReturnType<typeof runConsole>>;
+  let mixed: Awaited<ReturnType<typeof serveApi>>;
   let browser: ConsoleBrowser;
   before(async () => {
     guarded = await startGuardedNode();
     const { brokers, asAdmin, withOpenId, provider } = guarded;
     served = await runConsole(`-b ${brokers} ${asAdmin} ${withOpenId} --base-path /kafka`);
-    browser = await ConsoleBrowser.launch(served.url, [provider.url]);
+    const logIn: Cluster["logIn"] = async ({ kind }) => ({
+      principal: kind === "none" ? "User:ANONYMOUS" : "User:ann",
+      options: guarded.adminOptions,
+      expiresMs: Infinity,
+    });
+    mixed = await serveApi(openCluster(brokers, { logins: ["none", "token"], logIn }));
+    browser = await ConsoleBrowser.launch(served.url, [provider.url, mixed.url]);
   });
   beforeEach(() => browser.context.clearCookies());
-  after(() => Promise.all([browser.close().finally(() => served.stop()), guarded.close()]));
+  after(async () => {
+    try {
+      await browser.close();
+    } finally {
+      await Promise.all([served.stop(), mixed.close(), guarded.close()]);
+    }
+  });
 
   const signedInAs = (page: Page, principal: string) =>
     page.getByRole("banner").getByText(principal).waitFor();
@@ -55,6 +70,15 @@ describe("signing in", needsChromium, () => {
     assert.equal(page.url(), address);
     await page.getByRole("button", { name: "Sign out" }).click();
     await page.getByRole("heading", { name: "Sign in" }).waitFor();
+  });
+
+  test("offers to sign in where anonymous users are let in too", async () => {
+    const page = await browser.open(`${mixed.url}/console/topics`);
+    await page.getByRole("button", { name: "Sign in" }).click();
+    await page.getByLabel("Token").fill("any");
+    await page.keyboard.press("Enter");
+    await signedInAs(page, "User:ann");
+    await page.getByRole("row", { name: /orders/ }).waitFor();
   });
 
   test("signs in through the printed address, and explains an old one", async () => {

@@ -42,6 +42,9 @@ effect(() => {
   if (currentCluster.value?.is_signed_in) wasSignedIn.add(currentCluster.value.name);
 });
 
+/** A node can let anonymous users in and accept logins too. The user then has to ask for the form. */
+export const wantsSignIn = signal(false);
+
 let timer: number | undefined;
 let isLoading = false;
 

@@ -6,7 +6,7 @@ import { clusterHref, clusterName, href, navigate, segments } from "../address/l
 import { useChangeNotices } from "../api/changes.ts";
 import type { Session, SessionCluster } from "../api/operations.ts";
 import { outage, useOutageWatch } from "../api/outage.ts";
-import { currentCluster, session, sessionFailure } from "../api/session.ts";
+import { currentCluster, session, sessionFailure, wantsSignIn } from "../api/session.ts";
 import {
   asSentence,
   Button,
@@ -35,6 +35,8 @@ const loadSignIn = async () => (await import("../screens/login/sign-in.tsx")).Si
 const loadTimeline = async () => (await import("../timeline/timeline.tsx")).Timeline;
 
 function onSignedIn(next: Session): void {
+  // Streams that were opened anonymously would stay anonymous.
+  if (wantsSignIn.value) return location.reload();
   refreshQueries();
   session.value = next;
   document.querySelector("main")!.focus();
@@ -87,7 +89,8 @@ function Content({ cluster, match }: Props & { readonly match: Match | undefined
       </>
     );
   }
-  if (!cluster.is_signed_in) return <Lazy load={loadSignIn} props={{ cluster, onSignedIn }} />;
+  if (!cluster.is_signed_in || wantsSignIn.value)
+    return <Lazy load={loadSignIn} props={{ cluster, onSignedIn }} />;
   if (match === undefined)
     return <NotFound home={href([])}>There's no screen at this address</NotFound>;
   if (match.route.isOn?.(cluster) === false) {
@@ -108,6 +111,7 @@ function usePageChange(page: string, title: string): void {
     if (!first.current) {
       document.querySelector("main")!.focus({ preventScroll: true });
       announce(title);
+      wantsSignIn.value = false;
     }
     first.current = false;
   }, [page]);

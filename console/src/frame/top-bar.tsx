@@ -3,6 +3,7 @@
 import { useId } from "preact/hooks";
 import { clusterHref, navigate, segments } from "../address/location.ts";
 import type { SessionCluster } from "../api/operations.ts";
+import { wantsSignIn } from "../api/session.ts";
 import { call, Button, Choices, Icon, Name, SelectField, session, Tag } from "../kit/index.ts";
 import { theme, timeZone } from "../kit/preferences.ts";
 import { isSearchOpen } from "./shortcuts.ts";
@@ -108,6 +109,16 @@ export function TopBar({ cluster }: Props) {
           Sign out
         </Button>
       )}
+      {cluster.principal === "User:ANONYMOUS" &&
+        cluster.logins.some((kind) => kind === "password" || kind === "token") && (
+          <Button
+            kind="quiet"
+            isPressed={wantsSignIn.value}
+            onClick={() => void (wantsSignIn.value = !wantsSignIn.value)}
+          >
+            Sign in
+          </Button>
+        )}
       <Preferences />
     </header>
   );

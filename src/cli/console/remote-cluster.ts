@@ -139,6 +139,8 @@ export class RemoteCluster implements Cluster {
   }
 
   async #logInWithToken({ token, current = async () => token }: Credentials & { kind: "token" }) {
+    // Other characters could add fields to the SASL message.
+    if (!/^[!-~]+$/.test(token)) throw unauthorized("the token has invalid characters");
     const { sub, exp } = claimsOf(await current());
     const expiresMs = typeof exp === "number" ? exp * 1000 : Infinity;
     if (expiresMs <= wallMs()) throw unauthorized("the token has expired");

@@ -44,6 +44,7 @@ export async function startGuardedNode() {
   const properties = `security.protocol=SASL_PLAINTEXT\nsasl.mechanism=PLAIN\nsasl.jaas.config=${PLAIN} username="admin" password="admin-secret";`;
   return {
     ...{ brokers, provider },
+    adminOptions: { brokers, sasl },
     /** Options of `gofka console`. */
     asAdmin: `--command-config ${file("admin.properties", properties)}`,
     withOpenId: `--oidc-issuer ${provider.url} --oidc-client-id ${CLIENT.id} --oidc-secret-file ${file("secret", CLIENT.secret)}`,

@@ -107,7 +107,7 @@ export function SignIn({ cluster, onSignedIn }: Props) {
         </p>
       </div>
       {failure && <Notice tone="bad">{failure}</Notice>}
-      {wasSignedIn.has(cluster.name) && (
+      {!cluster.is_signed_in && wasSignedIn.has(cluster.name) && (
         <Notice tone="warn">Your session has ended. Sign in to return to this page.</Notice>
       )}
       {cluster.logins.includes("openid") && (
