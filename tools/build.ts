@@ -63,8 +63,9 @@ const scripts: readonly Script[] = [
     name: "run",
     modules: { run: "src/cli/frame/run.ts" },
     imported: "runTyped",
-    asks: /\/embedded-node\.ts$/,
+    asks: /\/(?:embedded-node|console\/serve)\.ts$/,
   },
+  { name: "console", modules: { serve: "src/cli/console/serve.ts" } },
   {
     name: "embedded",
     modules: { "embedded-node": "src/cli/embedded-node.ts" },
