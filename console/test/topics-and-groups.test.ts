@@ -36,10 +36,11 @@ before(async () => {
 
 after(async () => {
   if (needsChromium.skip !== false) return;
-  await browser
-    .close()
-    .finally(() => api.close())
-    .finally(node.stop);
+  try {
+    await browser.close();
+  } finally {
+    await Promise.all([api.close(), node.stop()]);
+  }
 });
 
 describe("topics", needsChromium, () => {

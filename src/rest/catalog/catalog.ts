@@ -18,6 +18,8 @@ const GROUP_WEIGHT = 5;
 /** Weight of all catalogs on this thread. A unit takes about 100 bytes. */
 const THREAD_WEIGHT_MAX = 1_500_000;
 const REACHABLE_FOR_MS = 1_000;
+/** Requests share a load, so a cluster that hangs holds them all up for this long. */
+const TIMEOUT_MS = 10_000;
 
 /** The catalogs on this thread, least recently used first. */
 const catalogs = new Set<Catalog>();
@@ -37,8 +39,8 @@ export class Catalog {
   #isClosed = false;
 
   /** The rests keep the reloads of a large cluster near 1% of a core; see bench/console.ts. */
-  constructor({ admin }: { readonly admin: KafkaAdmin }) {
-    this.#admin = admin;
+  constructor(caller: { readonly admin: KafkaAdmin }) {
+    const admin = (this.#admin = caller.admin.withTimeout(TIMEOUT_MS));
     const partitionsOf = ({ partitions }: DescribedTopic): number => partitions.length;
     this.topics = this.#facts({
       load: (names) => loadTopics(admin, names),

@@ -23,6 +23,26 @@ const retentions = [
   ["cleanup.policy=compact", "The last one of each key (compact)"],
 ] as const;
 
+/** Converts `name=value` lines. The last line with a name applies. */
+function configsOf(lines: readonly string[]) {
+  const settings = new Map(lines.map((line) => line.split(/\s*=\s*(.*)/, 2) as [string, string]));
+  return [...settings].map(([name, value]) => ({ name, value }));
+}
+
+type Form = { name: string; partitions: string; replicas: string; lines: readonly string[] };
+
+async function create({ name, partitions, replicas, lines }: Form): Promise<void> {
+  const body = {
+    topic_name: name,
+    ...(partitions !== "" && { partitions_count: Number(partitions) }),
+    ...(replicas !== "" && { replication_factor: Number(replicas) }),
+    configs: configsOf(lines),
+  };
+  await mutate("createKafkaTopic", {}, body);
+  toast(`Created topic ${name}.`);
+  navigate(href(["topics", name]));
+}
+
 export function CreateTopic({ onClose }: { readonly onClose: () => void }) {
   const [name, setName] = useState("");
   const [partitions, setPartitions] = useState("");
@@ -32,28 +52,13 @@ export function CreateTopic({ onClose }: { readonly onClose: () => void }) {
   const lines = [retention, ...others.split("\n")].map((line) => line.trim()).filter(Boolean);
   const isValidName = /^[\w.-]{0,249}$/.test(name);
   const wrongLine = lines.find((line) => line.indexOf("=") < 1);
-  const create = async (): Promise<void> => {
-    const settings = new Map(lines.map((line) => line.split(/\s*=\s*(.*)/, 2) as [string, string]));
-    await mutate(
-      "createKafkaTopic",
-      {},
-      {
-        topic_name: name,
-        ...(partitions !== "" && { partitions_count: Number(partitions) }),
-        ...(replicas !== "" && { replication_factor: Number(replicas) }),
-        configs: [...settings].map(([key, value]) => ({ name: key, value })),
-      },
-    );
-    toast(`Created topic ${name}.`);
-    navigate(href(["topics", name]));
-  };
   const count = { type: "number", min: 1, placeholder: "Cluster default" } as const;
   return (
     <FormDialog
       title="Create topic"
       action="Create topic"
       canSubmit={name !== "" && isValidName && !wrongLine}
-      onSubmit={create}
+      onSubmit={() => create({ name, partitions, replicas, lines })}
       onClose={onClose}
     >
       <TextField

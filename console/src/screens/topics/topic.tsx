@@ -1,5 +1,6 @@
 // One topic: its header, its actions and its tabs.
 
+import type { ComponentChildren } from "preact";
 import { useState } from "preact/hooks";
 import type { TopicSummary } from "../../api/operations.ts";
 import type { ScreenProps } from "../../kit/index.ts";
@@ -55,6 +56,42 @@ function Figures({ topic }: { readonly topic: TopicSummary }) {
   );
 }
 
+type TabsProps = ScreenProps & {
+  readonly topic: TopicSummary | undefined;
+  readonly addPartitions: ComponentChildren;
+};
+
+function TopicTabs({ name, tab, topic, addPartitions }: TabsProps) {
+  const shown = tabs.filter(({ path }) => path !== "history" || cluster.value.is_gofka);
+  const current = shown.find(({ path }) => path === tab)?.path ?? "";
+  const links = shown.map(({ title, path }) => ({
+    title,
+    href: href(path === "" ? ["topics", name] : ["topics", name, path]),
+    isCurrent: path === current,
+  }));
+  const partitionActions = (
+    <div class="row">
+      <Button writes href={href(["reassignments"], { plan: name })}>
+        Reassign
+      </Button>
+      {addPartitions}
+    </div>
+  );
+  return (
+    <>
+      <Tabs label="Topic" tabs={links} />
+      {current === "" && <MessagesTab topic={name} />}
+      {current === "partitions" && (
+        <PartitionsTab name={name} topic={topic} actions={partitionActions} />
+      )}
+      {current === "groups" && <TopicGroupsTab topic={name} />}
+      {current === "settings" && <SettingsTab topic={name} />}
+      {current === "producers" && <ProducersTab topic={name} />}
+      {current === "history" && <TopicHistoryTab topic={name} />}
+    </>
+  );
+}
+
 export function TopicScreen({ name, tab }: ScreenProps) {
   const { data: topic, error } = useQuery("getTopicSummary", { topic_name: name });
   const [dialog, setDialog] = useState<DialogName>();
@@ -68,8 +105,6 @@ export function TopicScreen({ name, tab }: ScreenProps) {
       </>
     );
   }
-  const shown = tabs.filter(({ path }) => path !== "history" || cluster.value.is_gofka);
-  const current = shown.find(({ path }) => path === tab)?.path ?? "";
   const opener = (opened: DialogName) => ({
     writes: true,
     disabled: topic === undefined,
@@ -91,35 +126,14 @@ export function TopicScreen({ name, tab }: ScreenProps) {
       <PageHeader title={title} actions={actions}>
         {topic && <Figures topic={topic} />}
       </PageHeader>
-      <Tabs
-        label="Topic"
-        tabs={shown.map((each) => ({
-          title: each.title,
-          href: href(each.path === "" ? ["topics", name] : ["topics", name, each.path]),
-          isCurrent: each.path === current,
-        }))}
+      <TopicTabs
+        {...{ name, tab, topic }}
+        addPartitions={
+          <Button {...opener("add partitions")} icon="plus">
+            Add partitions
+          </Button>
+        }
       />
-      {current === "" && <MessagesTab topic={name} />}
-      {current === "partitions" && (
-        <PartitionsTab
-          name={name}
-          topic={topic}
-          actions={
-            <div class="row">
-              <Button writes href={href(["reassignments"], { plan: name })}>
-                Reassign
-              </Button>
-              <Button {...opener("add partitions")} icon="plus">
-                Add partitions
-              </Button>
-            </div>
-          }
-        />
-      )}
-      {current === "groups" && <TopicGroupsTab topic={name} />}
-      {current === "settings" && <SettingsTab topic={name} />}
-      {current === "producers" && <ProducersTab topic={name} />}
-      {current === "history" && <TopicHistoryTab topic={name} />}
       {topic && dialog === "add partitions" && <AddPartitions topic={topic} onClose={onClose} />}
       {dialog === "delete records" && <DeleteRecords topic={name} onClose={onClose} />}
       {topic && dialog === "delete topic" && (
