@@ -60,22 +60,30 @@ async function timeOf(url: string): Promise<number> {
   return performance.now() - startMs;
 }
 
+const line = (name: string, cells: readonly (string | number)[]): string =>
+  name.padEnd(24) + cells.map((cell) => `${cell}`.padStart(10)).join("");
+
+/** Returns the times of the first request, the median and the 99th percentile, and the CPU time. */
+async function timesOf(node: LargeCluster, urlOf: (n: number) => string): Promise<number[]> {
+  const first = await timeOf(urlOf(0));
+  const cpuBefore = node.usage().cpuSeconds;
+  const times: number[] = [];
+  for (let n = 1; n <= REQUESTS; n++) times.push(await timeOf(urlOf(n)));
+  times.sort((a, b) => a - b);
+  const percentile = (share: number): number => times[Math.ceil(REQUESTS * share) - 1]!;
+  const cpuMs = ((node.usage().cpuSeconds - cpuBefore) * 1000) / REQUESTS;
+  return [first, percentile(0.5), percentile(0.99), cpuMs].map(Math.round);
+}
+
 async function measureLists(node: LargeCluster, base: string): Promise<void> {
-  const rows: Record<string, Record<string, number>> = {};
+  console.log(line("", ["first ms", "p50 ms", "p99 ms", "CPU ms"]));
   for (const [name, pathOf] of Object.entries(lists)) {
-    const first = await timeOf(base + pathOf(0));
-    const cpuBefore = node.usage().cpuSeconds;
-    const times: number[] = [];
-    for (let n = 1; n <= REQUESTS; n++) times.push(await timeOf(base + pathOf(n)));
-    times.sort((a, b) => a - b);
-    rows[name] = {
-      "first ms": Math.round(first),
-      "p50 ms": Math.round(times[REQUESTS * 0.5 - 1]!),
-      "p99 ms": Math.round(times[REQUESTS * 0.99 - 1]!),
-      "CPU ms": Math.round(((node.usage().cpuSeconds - cpuBefore) * 1000) / REQUESTS),
-    };
+    const times = await timesOf(node, (n) => base + pathOf(n)).catch((error: unknown) => {
+      process.exitCode = 1;
+      return [String(error)];
+    });
+    console.log(line(name, times));
   }
-  console.table(rows);
 }
 
 /** Returns the node's share of a core in percent, while a page polls `urls`. */

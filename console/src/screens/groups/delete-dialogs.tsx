@@ -42,7 +42,11 @@ export function DeleteGroup({ group, onClose }: GroupDialogProps) {
   };
   return (
     <ConfirmDialog
-      title="Delete group"
+      title={
+        <>
+          Delete group <Name>{consumer_group_id}</Name>
+        </>
+      }
       action="Delete group"
       name={consumer_group_id}
       canSubmit={members.length === 0}

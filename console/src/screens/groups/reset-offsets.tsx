@@ -130,7 +130,11 @@ export function ResetOffsets({ group, onClose }: GroupDialogProps) {
   return (
     <ConfirmDialog
       isWide
-      title="Reset offsets"
+      title={
+        <>
+          Reset the offsets of <Name>{consumer_group_id}</Name>
+        </>
+      }
       action="Reset offsets"
       name={consumer_group_id}
       canSubmit={plan !== undefined && members.length === 0}

@@ -107,7 +107,7 @@ const offsetColumns: readonly Column<GroupOffset>[] = [
     title: "Partition",
     sort: "partition_id",
     isNumber: true,
-    width: 96,
+    width: 88,
     cell: (row) => row.partition_id,
   },
   {

@@ -22,7 +22,7 @@ export function AddPartitions({
   };
   return (
     <ConfirmDialog
-      title="Add partitions"
+      title={`Add partitions to ${topic_name}`}
       action={`Add ${added}`}
       name={topic_name}
       canSubmit={isValid}

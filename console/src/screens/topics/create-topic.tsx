@@ -79,7 +79,7 @@ export function CreateTopic({ onClose }: { readonly onClose: () => void }) {
           label="Partitions"
           value={partitions}
           onChange={setPartitions}
-          hint="You can add more later, but not remove any."
+          hint="You can only add more later."
         />
         <TextField
           {...count}

@@ -62,7 +62,7 @@ export function DeleteRecords({
   };
   return (
     <ConfirmDialog
-      title="Delete records"
+      title={`Delete records from ${topic_name}`}
       action="Delete records"
       name={topic_name}
       canSubmit={(plan?.length ?? 0) > 0}

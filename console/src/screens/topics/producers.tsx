@@ -22,7 +22,7 @@ const columns: readonly Column<TopicProducer>[] = [
     title: "Producer ID",
     sort: "producer_id",
     width: 120,
-    cell: (row) => <span class="mono">{row.producer_id}</span>,
+    cell: (row) => row.producer_id,
   },
   {
     title: "Last record",
@@ -39,7 +39,7 @@ const columns: readonly Column<TopicProducer>[] = [
     cell: ({ transactional_id: id, open_partitions: open }) => (
       <>
         {open.length > 0 && <Tag tone="warn">open in {formatRanges(open)}</Tag>}{" "}
-        {id === null ? open.length === 0 && "–" : <Name>{id}</Name>}
+        {id === null ? open.length === 0 && <span class="dim">none</span> : <Name>{id}</Name>}
       </>
     ),
   },
