@@ -183,6 +183,23 @@ describe("history routes", () => {
     assert.equal((await api.call("GET", "/series?topic=a&group=b")).status, 400);
   });
 
+  it("reuses the figures of a large cluster until something changes", async () => {
+    const partitionsAre = (count: number) =>
+      until<{ partition_count: number; as_of_ms: number }>(
+        "/overview",
+        (each) => each.partition_count === count,
+      );
+    await admin.createTopics({ topics: [{ topic: "wide", numPartitions: 3_000 }] });
+    let previousMs = (await partitionsAre(3_005)).as_of_ms;
+    await until<{ as_of_ms: number }>("/overview", ({ as_of_ms: asOfMs }) => {
+      const isReused = asOfMs === previousMs;
+      previousMs = asOfMs;
+      return isReused;
+    });
+    await admin.deleteTopics({ topics: ["wide"] });
+    await partitionsAre(5);
+  });
+
   it("serves the overview of a cluster without a history, and says that it keeps none", async (t) => {
     // The client returns null for Apache Kafka.
     t.mock.method(Object.getPrototypeOf(admin), "describeHistory", async () => null);

@@ -9,7 +9,6 @@ import { Long, oneOf } from "../../schemas.ts";
 import type { Watched } from "./watcher.ts";
 import { areas, Watcher } from "./watcher.ts";
 
-const POLL_EVERY_MS = 1_000;
 /** Proxies close connections that stay silent, typically after a minute. */
 const KEEP_ALIVE_MS = 15_000;
 
@@ -60,7 +59,7 @@ async function* notices(
       yield { at_ms: wallMs(), is_reachable: isReachable, changed };
     }
     // All streams wake up at the same time, so they share one poll.
-    await pause(POLL_EVERY_MS - (monotonicMs() % POLL_EVERY_MS));
+    await pause(watcher.pollEveryMs - (monotonicMs() % watcher.pollEveryMs));
   }
 }
 

@@ -23,8 +23,8 @@ import type { Watched } from "./watcher.ts";
 import { Watcher } from "./watcher.ts";
 
 const CHANGES_SHOWN = 8;
-/** An overview is reused for this long per 1,000 partitions, unless something changes. */
-const REUSE_MS_PER_1000 = 160;
+/** Figures are rebuilt after this long per 1,000 partitions, or when something changes. */
+const REUSE_MS_PER_1000 = 300;
 /** Reading the settings of all topics is costly, so the rest grows with their number. */
 const SETTINGS_REST_MS = { min: 30_000, perTopic: 60 };
 /** With more topics, the overview doesn't wait for their settings. */
@@ -86,7 +86,8 @@ class Overviews {
   readonly #caller: Caller;
   readonly #catalog: Catalog;
   /** `versions` is the watcher's, as text. Times are monotonic. */
-  #last: { versions: string; untilMs: number; overview: Promise<Figures> } | undefined;
+  #built: { versions: string; atMs: number; figures: Figures } | undefined;
+  #building: { versions: string; figures: Promise<Figures> } | undefined;
   #short = { versions: "", untilMs: 0, topics: [] as readonly ShortTopic[] };
   /** Time series of the current step, by group id. */
   #curves = { step: 0, bySubject: new Map<string, Curves | undefined>() };
@@ -99,20 +100,36 @@ class Overviews {
 
   async get(): Promise<Static<typeof Overview>> {
     const watched = await this.#caller.state(Watcher).poll();
+    const changes = watched.recent?.read().changes.slice(-CHANGES_SHOWN).reverse() ?? [];
+    return { ...(await this.#figures(watched)), changes: changes.map(changeData) };
+  }
+
+  /** Figures that are only a little old are returned at once, and rebuilt for the next request. */
+  async #figures(watched: Watched): Promise<Figures> {
     // A busy cluster always has some group that rebalances.
     const versions = JSON.stringify({ ...watched.versions, groups: 0 });
-    if (this.#last?.versions !== versions || monotonicMs() > this.#last.untilMs) {
-      const last = { versions, untilMs: Infinity, overview: this.#build(watched, versions) };
-      this.#last = last;
-      last.overview.then(
-        ({ partition_count: count, lagging_groups: lagging }) =>
-          (last.untilMs =
-            lagging === null ? 0 : monotonicMs() + Math.floor(count / 1_000) * REUSE_MS_PER_1000),
-        () => (last.untilMs = 0),
-      );
+    const built = this.#built;
+    if (built?.versions !== versions) return await this.#rebuild(watched, versions);
+    const { partition_count: count, lagging_groups: lagging } = built.figures;
+    const reuseMs = Math.floor(count / 1_000) * REUSE_MS_PER_1000;
+    const ageMs = monotonicMs() - built.atMs;
+    if (ageMs >= 2 * reuseMs) return await this.#rebuild(watched, versions);
+    // After a failure, the figures age until a request waits for them and gets the error.
+    if (ageMs >= reuseMs || lagging === null) this.#rebuild(watched, versions).catch(() => {});
+    return built.figures;
+  }
+
+  async #rebuild(watched: Watched, versions: string): Promise<Figures> {
+    if (this.#building?.versions === versions) return await this.#building.figures;
+    const building = { versions, figures: this.#build(watched, versions) };
+    this.#building = building;
+    try {
+      const figures = await building.figures;
+      if (this.#building === building) this.#built = { versions, atMs: monotonicMs(), figures };
+      return figures;
+    } finally {
+      if (this.#building === building) this.#building = undefined;
     }
-    const changes = watched.recent?.read().changes.slice(-CHANGES_SHOWN).reverse() ?? [];
-    return { ...(await this.#last.overview), changes: changes.map(changeData) };
   }
 
   close(): void {

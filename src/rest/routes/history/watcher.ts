@@ -35,7 +35,7 @@ const NO_HISTORY_FOR_MS = 30_000;
 /** An event can be stored this long after its time, since the nodes' clocks differ. */
 const OVERLAP_MS = 5_000;
 /** Reloads pick up changes of the caller's permissions. The rest is a multiple of their duration. */
-const RELOAD_REST = { factor: 400, maxMs: 120_000 };
+const RELOAD_REST = { factor: 1_000, maxMs: 300_000 };
 
 export class Watcher {
   readonly #admin: KafkaAdmin;
@@ -61,6 +61,11 @@ export class Watcher {
 
   get isClosed(): boolean {
     return this.#isClosed;
+  }
+
+  /** Time between two polls of a stream. A large cluster's catalog needs most of the CPU budget. */
+  get pollEveryMs(): number {
+    return this.#catalog.topics.isLarge ? 3_000 : 1_000;
   }
 
   /** Rejects if the cluster is unreachable. */
