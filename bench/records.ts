@@ -1,12 +1,12 @@
-// Measures how fast filters scan a topic through the REST API, and how long they hold up other
-// requests. The CPU time includes the node, which runs in this process.
+// Measures how fast filters scan a topic through a node's REST API, and how long another request
+// takes meanwhile. The CPU time covers all of the node's threads.
 //
-//   node bench/records.ts [RECORDS]
+//   node bench/records.ts [RECORDS] [PARTITIONS]
 
-import { monitorEventLoopDelay } from "node:perf_hooks";
-import { serveNode } from "../test/rest/served-api.ts";
+import { setTimeout as sleep } from "node:timers/promises";
+import { Kafka } from "../clients/node/src/index.ts";
+import { Gofka } from "../src/library/index.ts";
 
-const PARTITIONS = 12;
 const SEND_COUNT = 5_000;
 
 const queries: readonly Readonly<Record<string, string>>[] = [
@@ -33,36 +33,53 @@ function orderOf(id: number) {
   return { key, value, headers: { trace: id.toString(16) } };
 }
 
-const total = Number(process.argv[2] ?? 2_000_000);
-const api = await serveNode({ workers: 1 });
-await api.call("POST", "/topics", { topic_name: "orders", partitions_count: PARTITIONS });
-const producer = api.kafka.producer();
+const [total = 2_000_000, numPartitions = 12] = process.argv.slice(2).map(Number);
+await using node = await Gofka.start({ workers: 1, config: { "gofka.http.port": 0 } });
+const clusterUrl = new URL("/v3/clusters/gofka", node.consoleUrl!).href;
+const kafka = new Kafka({ brokers: node.bootstrapServers });
+await using admin = kafka.admin();
+await admin.createTopics({ topics: [{ topic: "orders", numPartitions }] });
+await using producer = kafka.producer();
 for (let id = 0; id < total; id += SEND_COUNT) {
   const length = Math.min(SEND_COUNT, total - id);
   const messages = Array.from({ length }, (_, at) => orderOf(id + at));
   await producer.send({ topic: "orders", messages });
 }
-await producer.disconnect();
 
+async function timed(path: string): Promise<{ readonly text: string; readonly ms: number }> {
+  const startMs = performance.now();
+  const text = await (await fetch(clusterUrl + path)).text();
+  return { text, ms: performance.now() - startMs };
+}
+
+/** Returns the duration of the slowest small request until `signal` aborts. */
+async function slowestMs(signal: AbortSignal): Promise<number> {
+  let slowest = 0;
+  for (; !signal.aborted; await sleep(100)) {
+    slowest = Math.max(slowest, (await timed("/filters:check?filter=a")).ms);
+  }
+  return slowest;
+}
+
+const lastPage = "/topics/orders/records?order=newest&limit=100";
+await timed(lastPage);
 const rows = [];
 for (const query of queries) {
-  const delay = monitorEventLoopDelay({ resolution: 1 });
-  delay.enable();
-  const [startMs, startCpu] = [performance.now(), process.cpuUsage()];
+  const done = new AbortController();
+  const [other, startCpu] = [slowestMs(done.signal), process.cpuUsage()];
   const parameters = new URLSearchParams({ ...query, limit: "10000" }).toString();
-  const response = await fetch(`${api.clusterUrl}/topics/orders/records:search?${parameters}`);
-  const last = (await response.text()).trim().split("\n\n").at(-1)!;
-  const { scanned, matched } = JSON.parse(last.slice("data: ".length)).progress;
+  const { text, ms } = await timed(`/topics/orders/records:search?${parameters}`);
   const { user, system } = process.cpuUsage(startCpu);
-  delay.disable();
+  done.abort();
+  const { scanned, matched } = JSON.parse(text.slice(text.lastIndexOf("data: ") + 6)).progress;
   rows.push({
     query: Object.values(query).join(", "),
     matched,
-    "records/s": Math.round((scanned * 1_000) / (performance.now() - startMs)),
+    "records/s": Math.round((scanned * 1_000) / ms),
     "records/CPU s": Math.round((scanned * 1e6) / (user + system)),
-    "p99 delay ms": Math.round(delay.percentile(99) / 1e6),
+    "other request, max ms": Math.round(await other),
   });
 }
 console.log(`${total} records of about ${orderOf(total).value.length} bytes`);
 console.table(rows);
-await api.close();
+console.log(`last 100 records: ${Math.round((await timed(lastPage)).ms)} ms`);

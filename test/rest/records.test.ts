@@ -89,6 +89,25 @@ describe("a page of records", () => {
     );
   });
 
+  it("returns each record once, although sizes and times vary", async () => {
+    const messages = upTo(600).map((n) => ({
+      partition: n % 3,
+      timestamp: START_MS + ((n * 7_919) % 500),
+      key: `${n}`,
+      value: "x".repeat(n % 300 < 40 ? 700_000 : 10),
+    }));
+    await create("mixed", 3, messages.slice(0, 300));
+    await send("mixed", messages.slice(300));
+    for (const order of ["oldest", "newest"]) {
+      const data = await allPages("mixed", { order, limit: 250 });
+      const expected = order === "oldest" ? upTo(200) : upTo(200).reverse();
+      for (const partition of [0, 1, 2]) {
+        const own = data.filter(({ partition_id }) => partition_id === partition);
+        assert.deepEqual(own.map(({ offset }) => offset), expected);
+      }
+    }
+  });
+
   it("starts and ends at a time or an offset, in chosen partitions", async () => {
     const period = { from_time: START_MS + 1_998, until_time: START_MS + 2_002 };
     assert.deepEqual(numbers(await allPages("orders", period)), [1_998, 1_999, 2_000, 2_001]);
@@ -127,6 +146,10 @@ describe("a page of records", () => {
     const { data, progress } = (await get("aged", "records", { cursor })).body;
     assert.deepEqual(texts(data), ["3", "4"]);
     assert.match(progress.notices[0], /starts at offset 3/);
+    const tail = events("aged", "records:tail", { cursor });
+    const { value: event } = await tail.next();
+    assert.deepEqual([texts(event.data), event.notices], [["3", "4"], progress.notices]);
+    await tail.return();
     assert.match((await get("aged", "partitions/0/records/1")).body.message, /now starts at 3/);
     assert.match((await get("aged", "partitions/0/records/9")).body.message, /ends before it/);
     await admin.deleteTopics({ topics: ["aged"] });

@@ -109,7 +109,8 @@ function prefilter(last: Step, { fits, needles }: Test): (json: string, it: Subj
   if (last === ANY || arrayIndex.test(last)) {
     return (json, it) => needles?.some((needle) => includes(json, needle, it)) ?? true;
   }
-  const label = `"${last}"`;
+  // Searching is three times slower with the opening quote, because JSON is full of quotes.
+  const label = `${last}"`;
   return (json, subject) => {
     // The second pass must see exact numbers.
     if (subject.needsDigits) return true;
