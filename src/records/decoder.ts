@@ -128,6 +128,6 @@ function isJson(bytes: Uint8Array, head: Buffer): boolean {
 export function truncated(text: string, lengthMax: number): Pick<Content, "text" | "isTruncated"> {
   if (text.length <= lengthMax) return { text, isTruncated: false };
   const start = text.slice(0, lengthMax).replace(/[\ud800-\udbff]$/, "");
-  // The copy lets go of the whole text, which a slice would keep in memory.
+  // A slice would keep the whole text in memory, so copy it.
   return { text: Buffer.from(start).toString(), isTruncated: true };
 }

@@ -94,7 +94,7 @@ describe("a page of records", () => {
       partition: n % 3,
       timestamp: START_MS + ((n * 7_919) % 500),
       key: `${n}`,
-      value: "x".repeat(n % 300 < 40 ? 700_000 : 10),
+      value: "x".repeat(n % 3 === 0 && n > 100 && n < 150 ? 700_000 : 10),
     }));
     await create("mixed", 3, messages.slice(0, 300));
     await send("mixed", messages.slice(300));

@@ -142,7 +142,10 @@ async function filterOf(args: Args): Promise<RecordFilter> {
 }
 
 async function decodingOf(args: Args, terminal: Terminal) {
-  const url = args.text("--schema-registry") ?? chosenProfile(args)?.schemaRegistryUrl;
+  // These two keep the stored bytes, so that piping them into `gofka produce` copies a topic.
+  const wantsBytes = args.text("--format") === "json" || args.has("--encoding");
+  const url =
+    args.text("--schema-registry") ?? (wantsBytes ? null : chosenProfile(args)?.schemaRegistryUrl);
   if (url === undefined || url === null) return undefined;
   const { schemaDecoding } = await import("../records/schema-decoding.ts");
   return schemaDecoding(url, (sentence) => terminal.writeError(`${visible(sentence)}\n`));

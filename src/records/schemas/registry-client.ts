@@ -1,6 +1,7 @@
 // Requests to a schema registry with Confluent's API. Errors never include the URL, which may hold
 // a password.
 
+import { HttpService } from "../http-service.ts";
 import { RecordsError } from "../records-error.ts";
 import type { SchemaType } from "./wire-format.ts";
 
@@ -27,24 +28,15 @@ const types = new Map<unknown, SchemaType>([
 ]);
 
 export class RegistryClient {
-  readonly #base: string;
-  readonly #headers: Record<string, string> = {
-    accept: "application/vnd.schemaregistry.v1+json, application/json",
-  };
+  readonly #service: HttpService;
 
   constructor(address: string) {
     const url = URL.parse(address);
     if (url === null || !/^https?:$/.test(url.protocol)) {
       throw new RecordsError("invalid", "the schema registry's URL must start with http(s)://");
     }
-    this.#base = url.origin + url.pathname.replace(/\/$/, "");
-    if (url.username === "" && url.password === "") return;
-    // A URL is ASCII once parsed, so each character and each escape is one byte.
-    const login = `${url.username}:${url.password}`.replaceAll(
-      /%([\da-f]{2})/gi,
-      (_, hex: string) => String.fromCharCode(parseInt(hex, 16)),
-    );
-    this.#headers["authorization"] = `Basic ${btoa(login)}`;
+    const accept = "application/vnd.schemaregistry.v1+json, application/json";
+    this.#service = new HttpService(url, { accept, bytesMax: RESPONSE_BYTES_MAX });
   }
 
   async byId(id: number, signal: AbortSignal): Promise<RegisteredSchema> {
@@ -64,29 +56,18 @@ export class RegistryClient {
   }
 
   async #get(path: string, about: string, signal: AbortSignal): Promise<RegisteredSchema> {
-    const chunks: Uint8Array[] = [];
-    let size = 0;
-    try {
-      const options = { headers: this.#headers, redirect: "manual", signal } as const;
-      const { status, body } = await globalThis.fetch(this.#base + path, options);
-      for await (const chunk of (body ?? []) as AsyncIterable<Uint8Array>) {
-        size += chunk.length;
-        if (size > RESPONSE_BYTES_MAX) throw new RecordsError("invalid", `${about} is too large`);
-        chunks.push(chunk);
-      }
-      // Access can be granted per subject, so other schemas may still be readable.
-      if (status === 403)
-        throw new RecordsError("invalid", `the registry denies access to ${about}`);
-      if (status === 404 || status === 422) throw missing(about);
-      if (status === 401) throw unavailable("rejected the user name or password in its URL");
-      if (status !== 200) throw unavailable(`responded with status ${status}`);
-    } catch (error) {
-      if (error instanceof RecordsError) throw error;
+    const { status, text } = await this.#service.send("GET", path, signal).catch((error: unknown) => {
       if (signal.aborted) throw unavailable("didn't respond in time");
       const code = (error as { cause?: { code?: string } }).cause?.code ?? "network error";
       throw unavailable(`can't be reached (${code})`);
-    }
-    return schemaIn(Buffer.concat(chunks).toString());
+    });
+    // Access can be granted per subject, so other schemas may still be readable.
+    if (status === 403) throw new RecordsError("invalid", `the registry denies access to ${about}`);
+    if (status === 404 || status === 422) throw missing(about);
+    if (status === 401) throw unavailable("rejected the user name or password in its URL");
+    if (status !== 200) throw unavailable(`responded with status ${status}`);
+    if (text === null) throw new RecordsError("invalid", `${about} is too large`);
+    return schemaIn(text);
   }
 }
 

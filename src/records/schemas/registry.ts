@@ -37,9 +37,9 @@ export type RegistryOptions = {
 type Entry = { readonly result: Codec | RecordsError; readonly untilMs: number; size: number };
 type Version = { readonly found: Promise<RegisteredSchema>; readonly untilMs: number };
 
-/** Total length of the cached schemas. An entry counts as at least `ENTRY_SIZE_MIN`. */
+/** Total length of the cached schemas. Each entry adds `ENTRY_OVERHEAD`. */
 const CACHE_SIZE_MAX = 8 * 1024 * 1024;
-const ENTRY_SIZE_MIN = 4 * 1024;
+const ENTRY_OVERHEAD = 4 * 1024;
 const VERSIONS_MAX = 100;
 const REFERENCES_MAX = 100;
 /** Binary data can look like a new schema id in every record. Lookups pause after this many. */
@@ -123,14 +123,14 @@ export class SchemaRegistry {
       const signal = AbortSignal.timeout(this.#timeoutMs);
       const schema = await this.#client.byId(id, signal);
       const sources = [...(await this.#referencesOf(schema, signal)), { ...schema, name: "" }];
-      const size = sources.reduce((sum, { text }) => sum + text.length, ENTRY_SIZE_MIN);
+      const size = sources.reduce((sum, { text }) => sum + text.length, ENTRY_OVERHEAD);
       if (size > CACHE_SIZE_MAX / 2) throw new Error("it's too large");
       this.#keep(id, { result: await codecFor(schema.type, sources), untilMs: Infinity, size });
     } catch (error) {
       const message = `schema ${id} can't be used: ${errorText(error)}`.slice(0, 300);
       const last = error instanceof RecordsError ? error : new RecordsError("invalid", message);
       const untilMs = monotonicMs() + this.#retryMs;
-      this.#keep(id, { result: last, untilMs, size: ENTRY_SIZE_MIN });
+      this.#keep(id, { result: last, untilMs, size: ENTRY_OVERHEAD });
       const before = (this.#failures?.untilMs ?? 0) > monotonicMs() ? this.#failures : undefined;
       const count = last.kind === "unavailable" ? MISSES_MAX : (before?.count ?? 0) + 1;
       this.#failures = { count, last, untilMs: before?.untilMs ?? untilMs };
