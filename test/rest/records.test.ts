@@ -103,7 +103,10 @@ describe("a page of records", () => {
       const expected = order === "oldest" ? upTo(200) : upTo(200).reverse();
       for (const partition of [0, 1, 2]) {
         const own = data.filter(({ partition_id }) => partition_id === partition);
-        assert.deepEqual(own.map(({ offset }) => offset), expected);
+        assert.deepEqual(
+          own.map(({ offset }) => offset),
+          expected,
+        );
       }
     }
   });

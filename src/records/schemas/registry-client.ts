@@ -56,11 +56,13 @@ export class RegistryClient {
   }
 
   async #get(path: string, about: string, signal: AbortSignal): Promise<RegisteredSchema> {
-    const { status, text } = await this.#service.send("GET", path, signal).catch((error: unknown) => {
-      if (signal.aborted) throw unavailable("didn't respond in time");
-      const code = (error as { cause?: { code?: string } }).cause?.code ?? "network error";
-      throw unavailable(`can't be reached (${code})`);
-    });
+    const { status, text } = await this.#service
+      .send("GET", path, signal)
+      .catch((error: unknown) => {
+        if (signal.aborted) throw unavailable("didn't respond in time");
+        const code = (error as { cause?: { code?: string } }).cause?.code ?? "network error";
+        throw unavailable(`can't be reached (${code})`);
+      });
     // Access can be granted per subject, so other schemas may still be readable.
     if (status === 403) throw new RecordsError("invalid", `the registry denies access to ${about}`);
     if (status === 404 || status === 422) throw missing(about);
