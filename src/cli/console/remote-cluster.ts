@@ -6,7 +6,7 @@ import { ClientError, Kafka } from "../../../clients/node/src/index.ts";
 import { wallMs } from "../../../protocol/src/base/timers.ts";
 import type { Cluster, Credentials, Login, OpenIdProvider } from "../../rest/cluster.ts";
 import { ApiError } from "../../rest/errors.ts";
-import { isSameToken, unauthorized } from "../../rest/login/credentials.ts";
+import { claimsOf, isSameToken, unauthorized } from "../../rest/login/credentials.ts";
 import { mechanismsOf, ping } from "./listener-probe.ts";
 
 export type RemoteSettings = Pick<
@@ -139,8 +139,6 @@ export class RemoteCluster implements Cluster {
   }
 
   async #logInWithToken({ token, current = async () => token }: Credentials & { kind: "token" }) {
-    // Other characters could add fields to the SASL message.
-    if (!/^[!-~]+$/.test(token)) throw unauthorized("the token has invalid characters");
     const { sub, exp } = claimsOf(await current());
     const expiresMs = typeof exp === "number" ? exp * 1000 : Infinity;
     if (expiresMs <= wallMs()) throw unauthorized("the token has expired");
@@ -168,14 +166,5 @@ async function rejectionOf(options: KafkaOptions): Promise<string | undefined> {
     return error.message.replace(/^refused: /, "");
   } finally {
     await admin.disconnect();
-  }
-}
-
-/** Reads a JWT without verifying it, which is the cluster's job. Other tokens have no claims. */
-function claimsOf(token: string): { readonly sub?: unknown; readonly exp?: unknown } {
-  try {
-    return Object(JSON.parse(Buffer.from(token.split(".")[1]!, "base64url").toString())) as object;
-  } catch {
-    return {};
   }
 }

@@ -6,6 +6,7 @@ import { createServer } from "node:http";
 import { createServer as createSecureServer } from "node:https";
 import { errorText } from "../../../protocol/src/base/error-text.ts";
 import { StartRefused } from "../../base/start-refused.ts";
+import { onClientError } from "../../http/client-errors.ts";
 import { isOwnName } from "../../http/server.ts";
 import { ApiError } from "../../rest/errors.ts";
 
@@ -45,6 +46,7 @@ export async function listen(plan: ServerPlan, handle: RequestListener): Promise
   const server = plan.tls
     ? createSecureServer({ ...limits, ...plan.tls, handshakeTimeout: 10_000 }, guarded)
     : createServer(limits, guarded);
+  server.on("clientError", onClientError);
   server.maxConnections = CONNECTIONS_MAX;
   // Without a host, Node listens on all addresses, including IPv6 if it's available.
   const host = plan.host === "::" ? undefined : plan.host;

@@ -56,6 +56,20 @@ function passwordIn(encoded: string): Credentials {
   return { kind: "password", username, password };
 }
 
+/**
+ * Reads a JWT without verifying it, which is the cluster's job. Other tokens have no claims. Rejects
+ * characters that could add fields to the SASL message, including a second token.
+ */
+export function claimsOf(token: string): Readonly<Record<string, unknown>> {
+  if (!/^[\w.~+/=-]+$/.test(token)) throw unauthorized("the token is malformed");
+  try {
+    const body = Buffer.from(token.split(".")[1] ?? "", "base64url").toString();
+    return { ...(JSON.parse(body) as object) };
+  } catch {
+    return {};
+  }
+}
+
 /** Returns a `WWW-Authenticate` header. For `Basic`, a browser would open a dialog of its own. */
 export function challengeFor({ headers }: IncomingMessage): string {
   const isBrowser = /^Mozilla\/.*Gecko/.test(headers["user-agent"] ?? "");

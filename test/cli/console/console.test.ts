@@ -191,6 +191,11 @@ describe("serving", () => {
     assert.deepEqual(await Promise.all(statuses), [200, 200, 421, 421]);
   });
 
+  it("answers 431 to a URL that's too long", async (t) => {
+    const { url } = await serve(t, `-b ${brokers}`);
+    assert.equal((await send(`${url}/${"a".repeat(100_000)}`)).body.error_code, 431);
+  });
+
   it("explains invalid options and a port that's in use", async (t) => {
     const { url } = await serve(t, `-b ${brokers}`);
     const cases = [
