@@ -2,11 +2,11 @@
 // password or token. The console's own credentials are used only for the holder of the start token.
 
 import type { KafkaOptions, SaslOptions } from "../../../clients/node/src/index.ts";
-import { ClientError, Kafka } from "../../../clients/node/src/index.ts";
 import { wallMs } from "../../../protocol/src/base/timers.ts";
 import type { Cluster, Credentials, Login, OpenIdProvider } from "../../rest/cluster.ts";
 import { ApiError } from "../../rest/errors.ts";
 import { claimsOf, isSameToken, unauthorized } from "../../rest/login/credentials.ts";
+import { rejectionOf } from "../../rest/login/trial-login.ts";
 import { mechanismsOf, ping } from "./listener-probe.ts";
 
 export type RemoteSettings = Pick<
@@ -152,19 +152,5 @@ export class RemoteCluster implements Cluster {
     if (!this.#mechanisms?.includes(sasl.mechanism)) return undefined;
     const options = { ...this.#visitor, sasl };
     return (await rejectionOf(options)) === undefined ? options : undefined;
-  }
-}
-
-/** Logs in once. Returns the broker's reason if it rejects the credentials. */
-async function rejectionOf(options: KafkaOptions): Promise<string | undefined> {
-  const admin = new Kafka({ ...options, retry: { retries: 0 } }).admin();
-  try {
-    await admin.connect();
-    return undefined;
-  } catch (error) {
-    if (!(error instanceof ClientError) || error.code !== "refused") throw error;
-    return error.message.replace(/^refused: /, "");
-  } finally {
-    await admin.disconnect();
   }
 }

@@ -3,7 +3,6 @@
 
 import { X509Certificate } from "node:crypto";
 import type { KafkaOptions, SaslOptions } from "../../../clients/node/src/index.ts";
-import { ClientError, Kafka } from "../../../clients/node/src/index.ts";
 import { wallMs } from "../../../protocol/src/base/timers.ts";
 import type { Origin } from "../../actors/internal-link/messages.ts";
 import { subjectOf } from "../../base/distinguished-name.ts";
@@ -12,6 +11,7 @@ import { PrincipalRules } from "../../config/principal-rules.ts";
 import type { Cluster, Credentials, Login } from "../../rest/cluster.ts";
 import { ApiError } from "../../rest/errors.ts";
 import { claimsOf, unauthorized } from "../../rest/login/credentials.ts";
+import { rejectionOf } from "../../rest/login/trial-login.ts";
 import type { AskNode } from "../node-link.ts";
 import { connectsAs } from "./internal-socket.ts";
 
@@ -108,7 +108,7 @@ export class NodeCluster implements Cluster {
     for (const attempt of attempts) {
       const { listener, sasl } = attempt;
       const options = { ...this.#options({ listener, host, certifiedName: null }), sasl };
-      if (await isAccepted(options)) return { ...attempt, options };
+      if ((await rejectionOf(options)) === undefined) return { ...attempt, options };
     }
     return undefined;
   }
@@ -121,17 +121,3 @@ export class NodeCluster implements Cluster {
 const nothing = (): void => {};
 /** Callers get their errors in responses. The default logger would write to the node's stderr. */
 const quiet = { debug: nothing, info: nothing, warn: nothing, error: nothing };
-
-/** Connects once. Returns false if the node refuses the credentials. */
-async function isAccepted(options: KafkaOptions): Promise<boolean> {
-  const admin = new Kafka({ ...options, retry: { retries: 0 } }).admin();
-  try {
-    await admin.connect();
-    return true;
-  } catch (error) {
-    if (error instanceof ClientError && error.code === "refused") return false;
-    throw error;
-  } finally {
-    await admin.disconnect();
-  }
-}
