@@ -90,6 +90,21 @@ export function MissingNodes({ ids }: { readonly ids: readonly number[] }) {
   );
 }
 
+function Cut({ sinceMs }: { readonly sinceMs: number }) {
+  return (
+    <Notice>
+      <div class="row">
+        <span class="spacer">
+          The list starts at <Time ms={sinceMs} />, because it holds only the newest events.
+        </span>
+        <Button isCompact onClick={() => setMoment(sinceMs - 1)}>
+          Show earlier changes
+        </Button>
+      </div>
+    </Notice>
+  );
+}
+
 type Props = {
   readonly filter: ChangeFilter;
   /** Further controls for the table's bar. */
@@ -125,18 +140,7 @@ export function ChangeTable({ filter, actions, hasSummary = false }: Props) {
         </Summary>
       )}
       <MissingNodes ids={list.data?.missing_broker_ids ?? []} />
-      {list.data?.is_cut && sinceMs !== null && (
-        <Notice>
-          <div class="row">
-            <span class="spacer">
-              The list starts at <Time ms={sinceMs} />, because it holds only the newest events.
-            </span>
-            <Button isCompact onClick={() => setMoment(sinceMs - 1)}>
-              Show earlier changes
-            </Button>
-          </div>
-        </Notice>
-      )}
+      {list.data?.is_cut && sinceMs !== null && <Cut sinceMs={sinceMs} />}
       <PagedTable
         label="Changes"
         list={list}
