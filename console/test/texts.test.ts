@@ -14,7 +14,12 @@ import { decodeFile, detectFormat, entryOf, itemsOf } from "../src/screens/produ
 
 describe("formats", () => {
   test("show numbers, sizes and durations at a glance", () => {
-    assert.deepEqual([1_204_331, 4.126, null].map(formatNumber), ["1,204,331", "4.13", "–"]);
+    assert.deepEqual([1_204_331, -999.6, 4.126, null].map(formatNumber), [
+      "1,204,331",
+      "-1,000",
+      "4.13",
+      "–",
+    ]);
     assert.deepEqual([0, 1_500, 2_400_000].map(formatCompact), ["0", "1.5k", "2.4M"]);
     assert.deepEqual([0, 1_023, 1_536, 2 ** 40].map(formatBytes), [
       "0 B",

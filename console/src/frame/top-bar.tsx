@@ -10,7 +10,12 @@ import { isSearchOpen } from "./shortcuts.ts";
 
 type Props = { readonly cluster: SessionCluster };
 
-const localZone = (): string => new Intl.DateTimeFormat().resolvedOptions().timeZone;
+/** `UTC+5:30`. */
+function localZone(): string {
+  const minutes = -new Date().getTimezoneOffset();
+  const [hours, rest] = [Math.floor(Math.abs(minutes) / 60), Math.abs(minutes) % 60];
+  return `UTC${minutes < 0 ? "-" : "+"}${hours}${rest === 0 ? "" : `:${rest}`}`;
+}
 
 function ClusterChoice({ cluster }: Props) {
   const { clusters } = session.value!;
@@ -98,7 +103,9 @@ export function TopBar({ cluster }: Props) {
         </button>
       )}
       <span class="spacer" />
-      <span class="dim small zone">{timeZone.value === "utc" ? "UTC" : localZone()}</span>
+      <span class="dim small zone">
+        {timeZone.value === "utc" ? "Times in UTC" : `Local time (${localZone()})`}
+      </span>
       {cluster.principal !== null && cluster.principal !== "User:ANONYMOUS" && (
         <span class="dim clip hide-small">
           <Name>{cluster.principal}</Name>

@@ -3,8 +3,6 @@
 type Figure = number | null | undefined;
 
 const MISSING = "–";
-const whole = new Intl.NumberFormat("en-US", { maximumFractionDigits: 0 });
-const threeDigits = new Intl.NumberFormat("en-US", { maximumSignificantDigits: 3 });
 const SIZE_UNITS = ["B", "KiB", "MiB", "GiB", "TiB", "PiB"];
 const TIME_UNITS = [
   ["d", 86_400],
@@ -15,17 +13,18 @@ const TIME_UNITS = [
 
 const isKnown = (value: Figure): value is number => Number.isFinite(value);
 
-/** `1,204,331`, `4.13`. */
+/** `1,204,331`, `4.13`. Setting up `Intl.NumberFormat` would delay the first view. */
 export function formatNumber(value: Figure): string {
   if (!isKnown(value)) return MISSING;
-  return (Math.abs(value) < 100 ? threeDigits : whole).format(value);
+  if (Math.abs(value) < 100) return `${Number(value.toPrecision(3))}`;
+  return `${Math.round(value)}`.replace(/\B(?=(?:\d{3})+$)/g, ",");
 }
 
 /** `1.2M`, for axes and other tight places. */
 export function formatCompact(value: Figure): string {
   if (!isKnown(value)) return MISSING;
   const power = Math.min(4, Math.floor(Math.log10(Math.max(1, Math.abs(value))) / 3));
-  return threeDigits.format(value / 1_000 ** power) + ["", "k", "M", "B", "T"][power]!;
+  return formatNumber(value / 1_000 ** power) + ["", "k", "M", "B", "T"][power]!;
 }
 
 /** `1 topic`, `1,204 topics`. */

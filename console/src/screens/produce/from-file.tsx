@@ -179,7 +179,7 @@ function FileUpload({ topic, text }: { readonly topic: string; readonly text: st
           onChange={setKeepsPlace}
         />
       )}
-      <Preview items={items} read={read} />
+      {!hasStarted && <Preview items={items} read={read} />}
       {status !== "complete" && (
         <div class="row">
           <Button
