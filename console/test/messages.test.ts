@@ -3,6 +3,7 @@ import { text as readText } from "node:stream/consumers";
 import { after, before, describe, test } from "node:test";
 import type { Page } from "playwright-core";
 import type { KafkaProducer } from "../../clients/node/src/index.ts";
+import { mockRegistry } from "../../test/rest/mock-registry.ts";
 import { serveNode } from "../../test/rest/served-api.ts";
 import { ConsoleBrowser, needsChromium, tabTo } from "./browser.ts";
 
@@ -11,13 +12,14 @@ const BINARY = Buffer.from([0, 0xff, 0xfe, 13, 10]);
 const START_MS = Date.UTC(2026, 0, 1);
 
 let api: Awaited<ReturnType<typeof serveNode>>;
+let registry: Awaited<ReturnType<typeof mockRegistry>>;
 let producer: KafkaProducer;
 let browser: ConsoleBrowser;
 
 async function addRecords(): Promise<void> {
   const admin = api.kafka.admin();
   const configEntries = [{ name: "max.message.bytes", value: `${30 * 2 ** 20}` }];
-  const names = ["orders", "odd", "live", "written", "imported"];
+  const names = ["orders", "odd", "live", "written", "imported", "avro"];
   await admin.createTopics({
     topics: names.map((topic) => ({ topic, numPartitions: 1, configEntries })),
   });
@@ -55,12 +57,17 @@ async function stored(topic: string, offset: number): Promise<unknown[]> {
 
 describe("messages in the console", needsChromium, () => {
   before(async () => {
-    api = await serveNode({ config: { "log.retention.ms": -1 } });
+    registry = await mockRegistry();
+    api = await serveNode(
+      { config: { "log.retention.ms": -1 } },
+      { schemaRegistryUrl: registry.url },
+    );
     producer = api.kafka.producer();
     await addRecords();
     browser = await ConsoleBrowser.launch(api.url);
   });
   after(async () => {
+    registry.close();
     await producer.disconnect();
     await Promise.all([browser.close(), api.close()]);
   });
@@ -171,6 +178,51 @@ describe("messages in the console", needsChromium, () => {
     await button(page, "Resume").click();
     await firstRow(page, "third").waitFor();
     await page.getByText("3 new records").waitFor();
+  });
+
+  test("keeps its place in the live tail while new messages arrive", async () => {
+    const page = await browser.open("/topics/live?from=live");
+    const send = (prefix: string) =>
+      producer.send({
+        topic: "live",
+        messages: Array.from({ length: 80 }, (_, n) => ({ value: `${prefix}-${n}.` })),
+      });
+    await firstRow(page, "third").waitFor();
+    await send("old");
+    await firstRow(page, "old-79.").waitFor();
+    await gridOf(page).evaluate((grid) => grid.scrollTo(0, 1_000));
+    const watched = gridOf(page).getByRole("row", { name: "old-45." });
+    const before = await watched.boundingBox();
+    await send("new");
+    await watched.and(page.locator("[aria-rowindex='116']")).waitFor();
+    assert.deepEqual(await watched.boundingBox(), before);
+  });
+
+  test("stops and continues a search, and edits an Avro message without rounding", async () => {
+    const id = registry.add("avro-value", {
+      type: "record",
+      name: "Order",
+      fields: [{ name: "id", type: "long" }],
+    });
+    await producer.send({
+      topic: "avro",
+      messages: [{ value: Buffer.from([0, 0, 0, 0, id, 14]) }],
+    });
+    const gate = Promise.withResolvers<void>();
+    registry.state.gate = gate.promise;
+    const page = await browser.open("/topics/avro?filter=value.id==7");
+    await button(page, "Stop").click();
+    gate.resolve();
+    await button(page, "Continue").click();
+    await firstRow(page, '{"id":7}').click();
+    await page.getByText(`Avro, schema ${id}`).waitFor();
+    await page.getByRole("link", { name: "Edit and send again" }).click();
+    await page
+      .getByRole("textbox", { name: "Value", exact: true })
+      .fill('{"id": 9007199254740993}');
+    await button(page, "Produce").click();
+    await page.getByRole("link", { name: "View the message" }).click();
+    await page.getByRole("region", { name: "Details" }).getByText("9007199254740993").waitFor();
   });
 
   test("produces by keyboard, and rejects invalid JSON", async () => {

@@ -30,6 +30,7 @@ type Props = { readonly selection: Selection; readonly run: string };
 function scanSentence({ filter, from }: Selection, state: ScanState): string {
   const { records, matched, scanned, remaining, status, tookMs } = state;
   if (records === undefined) return "";
+  if (status === "stopped" && scanned + remaining === 0) return "Stopped.";
   const all = formatCount(scanned + remaining, "record");
   const dropped =
     matched > records.length ? ` The list keeps the last ${formatNumber(records.length)}.` : "";
@@ -68,6 +69,7 @@ function SearchResults({ selection, run }: Props) {
   }, [scan]);
   const state = scan.state.value;
   const isRunning = state.status === "running";
+  const isSearching = isRunning && selection.filter !== "";
   const more = selection.filter === "" ? "Load more" : "Continue";
   return (
     <>
@@ -75,12 +77,12 @@ function SearchResults({ selection, run }: Props) {
         <p role="status" aria-busy={isRunning}>
           {scanSentence(selection, state)}
         </p>
-        {state.status !== "complete" && state.records !== undefined && (
+        {state.status !== "complete" && (state.records !== undefined || isSearching) && (
           <Button isCompact onClick={() => (isRunning ? scan.stop() : scan.start())}>
             {isRunning ? "Stop" : more}
           </Button>
         )}
-        {isRunning && selection.filter !== "" && (
+        {isSearching && (
           <Progress label="Search" value={state.scanned} max={state.scanned + state.remaining} />
         )}
         <span class="row messages-options">

@@ -57,7 +57,8 @@ export class Scan {
 
   stop(status: ScanState["status"] = "stopped"): void {
     this.#running?.abort();
-    this.#update({ status });
+    const { records, error } = this.state.peek();
+    this.#update({ status, records: records ?? (error === undefined ? [] : undefined) });
   }
 
   /** The server counts from the start of each request, so `before` is the state at that time. */
