@@ -2,12 +2,12 @@
 
 import assert from "node:assert/strict";
 import { after, before, describe, test } from "node:test";
-import type { Locator, Page } from "playwright-core";
 import { FAILED_CONNECTOR, mockConnect } from "../../test/rest/mock-connect.ts";
 import { startOperatedNode } from "../../test/rest/operated-node.ts";
 import { serveApi } from "../../test/rest/served-api.ts";
 import { mayLockOut, theCluster } from "../src/screens/acls/rules.ts";
 import { ConsoleBrowser, needsChromium, tabTo } from "./browser.ts";
+import { button, confirm, openFirstRow, press, row, submit, summary, type } from "./steps.ts";
 
 const MARKUP = "<img src=x onerror=alert(1)>";
 
@@ -15,38 +15,6 @@ let node: Awaited<ReturnType<typeof startOperatedNode>>;
 let connect: Awaited<ReturnType<typeof mockConnect>>;
 let api: Awaited<ReturnType<typeof serveApi>>;
 let browser: ConsoleBrowser;
-
-const button = (within: Page | Locator, name: string | RegExp): Locator =>
-  within.getByRole("button", { name, exact: true });
-const row = (page: Page, name: RegExp): Locator => page.getByRole("row", { name });
-const summary = (page: Page, text: RegExp) =>
-  page.getByRole("region", { name: "Summary" }).filter({ hasText: text }).waitFor();
-
-/** Reaches a control with the Tab key, and presses a key on it. */
-async function press(target: Locator, key = "Enter"): Promise<void> {
-  await tabTo(target);
-  await target.page().keyboard.press(key);
-}
-
-async function type(page: Page, label: string, text: string): Promise<void> {
-  await tabTo(page.getByRole("dialog").getByLabel(label, { exact: true }));
-  await page.keyboard.insertText(text);
-}
-
-async function submit(page: Page): Promise<void> {
-  await page.keyboard.press("Enter");
-  await page.getByRole("dialog").waitFor({ state: "detached" });
-}
-
-async function confirm(page: Page, name: string): Promise<void> {
-  await type(page, "Type the name to confirm", name);
-  await submit(page);
-}
-
-async function openFirstRow(page: Page, grid: string, name: RegExp): Promise<void> {
-  await row(page, name).waitFor();
-  await press(page.getByRole("grid", { name: grid, exact: true }));
-}
 
 before(async () => {
   if (needsChromium.skip !== false) return;

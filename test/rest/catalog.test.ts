@@ -12,7 +12,7 @@ import {
 import { Gofka } from "../../src/library/index.ts";
 import type { Loaded, Source } from "../../src/rest/catalog/facts.ts";
 import { Facts } from "../../src/rest/catalog/facts.ts";
-import { openCluster, serveApi } from "./served-api.ts";
+import { openCluster, serveApi, serveNode } from "./served-api.ts";
 
 /** Facts about a cluster whose responses the test can hold back. Each value is its own weight. */
 function factsOf(cluster: Map<string, number>, overrides: Partial<Source<number>> = {}) {
@@ -81,6 +81,23 @@ describe("facts", () => {
     await facts.all();
     await assert.rejects(facts.all(), { code: "ECONNREFUSED" });
   });
+});
+
+it("shows a write in the cached list of a large cluster at once", async (t) => {
+  const api = await serveNode();
+  t.after(() => api.close());
+  await api.call("POST", "/topics", { topic_name: "wide", partitions_count: 1_001 });
+  const listed = async (search = "") => {
+    const { data, totals } = (await api.call("GET", `/topic-summaries?search=${search}`)).body;
+    return [data.map((row: { topic_name: string }) => row.topic_name), totals.partitions_count];
+  };
+  assert.deepEqual(await listed(), [["wide"], 1_001]);
+  await api.call("POST", "/topics", { topic_name: "new", partitions_count: 1 });
+  assert.deepEqual(await listed(), [["new", "wide"], 1_002]);
+  await api.call("PATCH", "/topics/new", { partitions_count: 3 });
+  assert.deepEqual(await listed("new"), [["new"], 1_004]);
+  await api.call("DELETE", "/topics/new");
+  assert.deepEqual(await listed(), [["wide"], 1_001]);
 });
 
 it("says what a user with partial access doesn't see", async () => {

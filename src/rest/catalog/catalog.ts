@@ -36,6 +36,7 @@ export class Catalog {
   readonly transactions: Facts<string>;
   readonly #admin: KafkaAdmin;
   #reachable = { checkedMs: -Infinity, check: Promise.resolve<unknown>(null) };
+  readonly #derived = new Map<unknown, { readonly versions: string; readonly value: unknown }>();
   #isClosed = false;
 
   /** The rests keep the reloads of a large cluster near 1% of a core; see bench/console.ts. */
@@ -80,6 +81,15 @@ export class Catalog {
   /** Call this after deleting a group or changing its offsets. */
   groupChanged(id: string): void {
     for (const facts of [this.groups, this.lags]) facts.changed(id);
+  }
+
+  /** Returns the result of `derive`, and reuses it until one of `sources` has a new version. */
+  derived<T>(derive: (catalog: Catalog) => T, sources: readonly { readonly version: number }[]): T {
+    const versions = sources.map(({ version }) => version).join();
+    if (this.#derived.get(derive)?.versions !== versions) {
+      this.#derived.set(derive, { versions, value: derive(this) });
+    }
+    return this.#derived.get(derive)!.value as T;
   }
 
   close(): void {
@@ -144,6 +154,7 @@ export class Catalog {
       for (const facts of catalog.#kinds) weight += facts.weight;
       if (weight <= THREAD_WEIGHT_MAX || catalog === this) continue;
       for (const facts of catalog.#kinds) facts.clear();
+      catalog.#derived.clear();
       catalogs.delete(catalog);
     }
   }

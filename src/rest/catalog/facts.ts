@@ -61,6 +61,7 @@ export class Facts<Value> {
   #values = new Map<string, Value>();
   #error: ClientError | null = null;
   #weight = 0;
+  #version = 0;
   #asOfMs: number | null = null;
   /** Start of the last load of all values. This and the following times are monotonic. */
   #loadedMs = -Infinity;
@@ -78,6 +79,11 @@ export class Facts<Value> {
 
   get weight(): number {
     return this.#weight;
+  }
+
+  /** Changes with a load of all values, a write, or a key that appears or disappears. */
+  get version(): number {
+    return this.#version;
   }
 
   get isLarge(): boolean {
@@ -138,6 +144,7 @@ export class Facts<Value> {
 
   clear(): void {
     this.#values = new Map();
+    this.#version++;
     this.#weight = 0;
     this.#asOfMs = null;
     this.#loadedMs = -Infinity;
@@ -189,6 +196,7 @@ export class Facts<Value> {
     }
     this.#settle(this.#changedMs.keys(), startMs);
     this.#values = values;
+    this.#version++;
     this.#error = error;
     this.#weight = this.#weightOf(values.values());
     this.#asOfMs = asOfMs;
@@ -202,6 +210,7 @@ export class Facts<Value> {
     for (const key of keys) {
       if (error !== null && !values.has(key)) continue;
       if (startMs < (this.#refreshedMs.get(key) ?? this.#loadedMs)) continue;
+      if (this.#changedMs.has(key) || values.has(key) !== this.#values.has(key)) this.#version++;
       copy(key, values, this.#values);
       this.#refreshedMs.set(key, startMs);
     }

@@ -96,26 +96,37 @@ export const groupSummaryRoutes = [
       const hidden = await caller.state(Visibility).noticesOf("groups");
       const waits = topic !== undefined || show === "lagging" || /lag|_count/.test(sort);
       const lags = await catalog.lags.soon({ waits });
-      const reads = ({ groupId }: ListedGroup): boolean =>
-        topic === undefined ||
-        catalog.lags.get(groupId)?.topics.some((each) => each.topic === topic) === true;
-      const rowOf = (group: ListedGroup) =>
-        summaryOf(group, catalog.lags.get(group.groupId), topic);
-      const rows = [...groups.values.values()].filter(reads).map(rowOf);
+      const { rows, totals } =
+        topic === undefined
+          ? catalog.derived(groupsOf, [catalog.groups, catalog.lags])
+          : groupsOf(catalog, topic);
       const { metadata, data } = pageOf(request, rows.filter(filters[show]), list);
       const ids = data.map((row) => row.consumer_group_id);
       await Promise.all([catalog.groups.freshen(ids), catalog.lags.freshen(ids)]);
       return {
         kind: "GroupSummaryList" as const,
         metadata,
-        data: ids.flatMap((id) => groups.values.get(id) ?? []).map(rowOf),
-        totals: totalsOf(rows, lags.asOfMs !== null),
+        data: ids
+          .flatMap((id) => catalog.groups.get(id) ?? [])
+          .map((group) => summaryOf(group, catalog.lags.get(group.groupId), topic)),
+        totals,
         as_of_ms: Math.min(...[groups, lags].flatMap(({ asOfMs }) => asOfMs ?? [])),
         notices: [...hidden, ...noticesOf("groups", groups), ...noticesOf("lags", lags)],
       };
     },
   ),
 ];
+
+/** Returns all groups, or those that read the topic `only`. */
+function groupsOf({ groups, lags }: Catalog, only?: string) {
+  const rows: GroupSummary[] = [];
+  for (const group of groups.known.values.values()) {
+    const figures = lags.get(group.groupId);
+    if (only !== undefined && !figures?.topics.some(({ topic }) => topic === only)) continue;
+    rows.push(summaryOf(group, figures, only));
+  }
+  return { rows, totals: totalsOf(rows, lags.known.asOfMs !== null) };
+}
 
 /** With `only`, the lag counts that topic alone. */
 function summaryOf(

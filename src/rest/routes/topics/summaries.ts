@@ -4,8 +4,6 @@ import Type from "typebox";
 import type { Static } from "typebox";
 import type { DescribedTopic } from "../../../../clients/node/src/index.ts";
 import { Catalog } from "../../catalog/catalog.ts";
-import type { Known } from "../../catalog/facts.ts";
-import type { GroupLag } from "../../catalog/group-facts.ts";
 import { Notices, noticesOf, Visibility } from "../../catalog/notices.ts";
 import type { TopicOffsets, TopicSizes } from "../../catalog/topic-facts.ts";
 import type { ListOptions } from "../../lists.ts";
@@ -98,13 +96,8 @@ const listTopicSummaries = clusterRoute(
       // Finds a topic that another client has just created.
       catalog.topics.freshen(/^[\w.-]{1,249}$/.test(query.search ?? "") ? [query.search!] : []),
     ]);
-    const groupsOf = groupCounter(lags);
-    const rowOf = (topic: DescribedTopic): TopicSummary => {
-      const { name } = topic;
-      const [records, bytes] = [catalog.offsets.get(name), catalog.sizes.get(name)];
-      return summaryOf(topic, records, bytes, groupsOf(name));
-    };
-    const rows = Array.from(topics.values.values(), rowOf);
+    const sources = [catalog.topics, catalog.offsets, catalog.sizes, catalog.lags];
+    const { rows, totals } = catalog.derived(allTopics, sources);
     const { metadata, data } = pageOf(request, rows.filter(filters[query.show ?? "regular"]), list);
     const names = data.map((row) => row.topic_name);
     await Promise.all(
@@ -113,9 +106,9 @@ const listTopicSummaries = clusterRoute(
     return {
       kind: "TopicSummaryList" as const,
       metadata,
-      data: names.flatMap((name) => topics.values.get(name) ?? []).map(rowOf),
+      data: names.flatMap((name) => catalog.topics.get(name) ?? []).map(summarizer(catalog)),
       totals: {
-        ...totalsOf(rows),
+        ...totals,
         ...(offsets.asOfMs === null && { records: null }),
         ...(sizes.asOfMs === null && { bytes: null }),
       },
@@ -150,16 +143,35 @@ const getTopicSummary = clusterRoute(
   },
   async ({ caller, params }) => {
     const topic = await describeTopic(caller.admin, params.topic_name);
-    const [{ offsets, sizes, notices }, lags] = await Promise.all([
+    const catalog = caller.state(Catalog);
+    const [{ offsets, sizes, notices }] = await Promise.all([
       figuresOf(caller.admin, topic),
-      caller.state(Catalog).lags.soon({ isIncidental: true }),
+      catalog.lags.soon({ isIncidental: true }),
     ]);
-    const summary = summaryOf(topic, offsets, sizes, groupCounter(lags)(topic.name));
+    const summary = summaryOf(
+      topic,
+      offsets,
+      sizes,
+      catalog.derived(groupCounter, [catalog.lags])(topic.name),
+    );
     return { kind: "TopicDetails" as const, topic_id: topic.topicId, ...summary, notices };
   },
 );
 
 export const topicSummaryRoutes = [listTopicSummaries, getTopicSummary];
+
+function allTopics(catalog: Catalog) {
+  const rows = Array.from(catalog.topics.known.values.values(), summarizer(catalog));
+  return { rows, totals: totalsOf(rows) };
+}
+
+/** Returns a function that summarizes a topic with the cached figures. */
+function summarizer(catalog: Catalog): (topic: DescribedTopic) => TopicSummary {
+  const { offsets, sizes, lags } = catalog;
+  const groupsOf = catalog.derived(groupCounter, [lags]);
+  return (topic) =>
+    summaryOf(topic, offsets.get(topic.name), sizes.get(topic.name), groupsOf(topic.name));
+}
 
 function summaryOf(
   { name, isInternal, partitions }: DescribedTopic,
@@ -186,7 +198,8 @@ function summaryOf(
 }
 
 /** Returns a function that counts the groups of a topic. */
-function groupCounter({ values, asOfMs }: Known<GroupLag>): (topic: string) => number | null {
+function groupCounter({ lags }: Catalog): (topic: string) => number | null {
+  const { values, asOfMs } = lags.known;
   if (asOfMs === null) return () => null;
   const groups = new Map<string, number>();
   for (const { topics } of values.values()) {
