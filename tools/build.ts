@@ -85,7 +85,6 @@ const scripts: readonly Script[] = [
       "job-entry": "src/runtime/threads/job-entry.ts",
     },
   },
-  { name: "console", modules: { serve: "src/cli/console/serve.ts" } },
   { name: "http", modules: { "http-main": "src/start/http-main.ts" } },
   { name: "api", modules: { "api-main": "src/start/api-main.ts" } },
 ];
