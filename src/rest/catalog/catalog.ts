@@ -39,7 +39,7 @@ export class Catalog {
   readonly #derived = new Map<unknown, { readonly versions: string; readonly value: unknown }>();
   #isClosed = false;
 
-  /** The rests keep the reloads of a large cluster near 1% of a core; see bench/console.ts. */
+  /** Each rest is in proportion to what its load costs. bench/console.ts measures the total. */
   constructor(caller: { readonly admin: KafkaAdmin }) {
     const admin = (this.#admin = caller.admin.withTimeout(TIMEOUT_MS));
     const partitionsOf = ({ partitions }: DescribedTopic): number => partitions.length;
