@@ -89,7 +89,7 @@ describe("reassignments", needsChromium, () => {
   });
 
   test("shows progress, and cancels only the selected move", async () => {
-    const json = { metadata: { total_size: 1 }, data, partition_count: 1, ...bytes };
+    const json = { metadata: { total_size: 1 }, data, partitions_count: 1, ...bytes };
     await browser.context.route(/v3.*reassignments\?/, (route) => route.fulfill({ json }));
     const page = await browser.open("/root/reassignments");
     await summary(page, /1 partition is moving, with 3 KiB left.*25%/);

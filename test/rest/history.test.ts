@@ -63,10 +63,10 @@ describe("history routes", () => {
   });
 
   it("describes a new cluster as healthy and empty", async () => {
-    const { status, headline, topic_count, group_count, has_history, hidden } =
+    const { status, headline, topics_count, groups_count, has_history, hidden } =
       await get("/overview");
     assert.deepEqual(
-      [status, topic_count, group_count, has_history, hidden],
+      [status, topics_count, groups_count, has_history, hidden],
       ["ok", 0, 0, true, []],
     );
     assert.equal(headline, "The cluster is healthy: its node is up.");
@@ -102,7 +102,7 @@ describe("history routes", () => {
     assert.deepEqual(await subjects("search=SECRET"), ["secret:0"]);
     assert.deepEqual(await subjects(`type=settings&to_ms=${setting.to_ms - 1}`), []);
     assert.deepEqual(await subjects(`from_ms=${setting.to_ms}`), ["orders"]);
-    assert.equal((await api.call("GET", "/history?topic_name=a&broker_id=1")).status, 400);
+    assert.equal((await api.call("GET", "/history?topic_name=a&node_id=1")).status, 400);
     assert.equal((await get("/timeline")).marks.at(-1).at_ms, setting.to_ms);
     assert.deepEqual((await get("/timeline?to_ms=5000")).marks, []);
   });
@@ -123,7 +123,7 @@ describe("history routes", () => {
     );
     const { nodes, partitions } = await get(`/moment?at_ms=${setting.to_ms}`);
     assert.deepEqual(
-      [nodes[0].state, partitions.topic_count, partitions.partition_count],
+      [nodes[0].state, partitions.topics_count, partitions.partitions_count],
       ["serving", 2, 3],
     );
   });
@@ -172,22 +172,22 @@ describe("history routes", () => {
       topic: "orders",
       partitions: [{ partition: 0, offset: 0 }],
     });
-    const { lagging_groups: groups, topic_count, stored_bytes } = await get("/overview");
+    const { lagging_groups: groups, topics_count, stored_bytes } = await get("/overview");
     const idle = groups.find(
       (each: { consumer_group_id: string }) => each.consumer_group_id === "<b>idle",
     );
-    assert.deepEqual([idle.lag, idle.topic_names, topic_count], [1, ["orders"], 2]);
+    assert.deepEqual([idle.lag, idle.topic_names, topics_count], [1, ["orders"], 2]);
     assert.match(idle.reason, /no members/);
     assert.ok(stored_bytes > 0);
     assert.equal((await get("/series?span=day")).step_ms, 300_000);
-    assert.equal((await api.call("GET", "/series?topic=a&group=b")).status, 400);
+    assert.equal((await api.call("GET", "/series?topic_name=a&consumer_group_id=b")).status, 400);
   });
 
   it("reuses the figures of a large cluster until something changes", async () => {
     const partitionsAre = (count: number) =>
-      until<{ partition_count: number; as_of_ms: number }>(
+      until<{ partitions_count: number; as_of_ms: number }>(
         "/overview",
-        (each) => each.partition_count === count,
+        (each) => each.partitions_count === count,
       );
     await admin.createTopics({ topics: [{ topic: "wide", numPartitions: 3_000 }] });
     let previousMs = (await partitionsAre(3_005)).as_of_ms;

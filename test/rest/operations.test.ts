@@ -43,7 +43,7 @@ describe("nodes", () => {
       .body;
     assert.deepEqual(rest, {
       ...{ node_id: 1, address: brokers, rack: "east", is_fenced: false, is_controller: true },
-      ...{ leader_count: 3, replica_count: 3, out_of_sync_count: 0, electable_count: 0 },
+      ...{ leaders_count: 3, replicas_count: 3, out_of_sync_count: 0, electable_count: 0 },
     });
     assert.ok(size_bytes > 5_000);
     const largest = { topic_name: "orders", partition_id: 1, size_bytes };
@@ -123,17 +123,15 @@ test("lists, describes, finds and aborts an open transaction", async () => {
   assert.deepEqual((await api.call("GET", "/transactions?state=Empty")).body.data, []);
   const one = (await api.call("GET", `/transactions/${encodeURIComponent(id)}`)).body;
   const place = { topic_name: "orders", partition_id: 0 };
-  assert.deepEqual(
-    [one.partitions, one.start_timestamp],
-    [[place], listed.data[0].start_timestamp],
-  );
+  assert.deepEqual([one.partitions, one.start_ms], [[place], listed.data[0].start_ms]);
   assert.equal((await api.call("GET", "/transactions/absent")).status, 404);
 
   const search = "/hanging-transactions?older_than_ms=0";
   assert.deepEqual((await api.call("GET", search)).body.data, []);
   // Coordinators hide the transaction from this user, as if they had lost it.
-  const { data, skipped_partition_count, skipped_errors } = (await viewer.call("GET", search)).body;
-  assert.deepEqual([skipped_partition_count, skipped_errors], [1, ["TOPIC_AUTHORIZATION_FAILED"]]);
+  const { data, skipped_partitions_count, skipped_errors } = (await viewer.call("GET", search))
+    .body;
+  assert.deepEqual([skipped_partitions_count, skipped_errors], [1, ["TOPIC_AUTHORIZATION_FAILED"]]);
   assert.deepEqual([data[0].producer_id, data[0].start_offset], [one.producer_id, 0]);
 
   const wanted = { ...place, producer_id: one.producer_id, start_offset: 0 };
@@ -202,7 +200,7 @@ describe("connectors", () => {
 
   test("are listed with their failures, and without secrets", async () => {
     const { body } = await viewer.call("GET", "/connectors");
-    assert.deepEqual([body.connector_count, body.running_count, body.failed_count], [2, 1, 1]);
+    assert.deepEqual([body.connectors_count, body.running_count, body.failed_count], [2, 1, 1]);
     assert.match(body.data[0].tasks[1].trace, /login with \[hidden\] failed.*ssl=true.*java:88/s);
     assert.doesNotMatch(JSON.stringify(body), /hunter2|url-secret|query-secret/);
     assert.equal(connect.requests.at(-1)!.authorization, `Basic ${btoa("ops:p@ss")}`);

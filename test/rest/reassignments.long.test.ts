@@ -43,7 +43,7 @@ test("plans, follows, cancels and finishes a move, and elects the preferred lead
   assert.equal((await api.call("POST", "/reassignments", { data })).status, 202);
   await until(
     "both moves are listed",
-    async () => (await get("/reassignments")).partition_count === 2,
+    async () => (await get("/reassignments")).partitions_count === 2,
   );
   const moving = await get("/reassignments");
   assert.deepEqual(
@@ -54,13 +54,13 @@ test("plans, follows, cancels and finishes a move, and elects the preferred lead
 
   const first = { data: [{ topic_name: "orders", partition_id: 0 }] };
   assert.deepEqual((await api.call("POST", "/reassignments:cancel", first)).body, {
-    partition_count: 1,
+    partitions_count: 1,
   });
   const early = (await api.call("POST", "/leaders:elect", {})).body;
   assert.deepEqual([early.elected_count, early.failures[0].partition_id], [0, 1]);
 
   await cluster.nodes[2]!.start();
-  await until("the move ends", async () => (await get("/reassignments")).partition_count === 0);
+  await until("the move ends", async () => (await get("/reassignments")).partitions_count === 0);
   await until(
     "node 3 can lead",
     async () => (await get("/node-summaries/3")).electable_count === 1,
@@ -69,7 +69,7 @@ test("plans, follows, cancels and finishes a move, and elects the preferred lead
     elected_count: 1,
     failures: [],
   });
-  await until("node 3 leads", async () => (await get("/node-summaries/3")).leader_count === 1);
-  assert.equal((await get("/node-summaries/3")).replica_count, 1);
+  await until("node 3 leads", async () => (await get("/node-summaries/3")).leaders_count === 1);
+  assert.equal((await get("/node-summaries/3")).replicas_count, 1);
   assert.equal((await get("/quorum")).members.length, 3);
 });

@@ -112,11 +112,11 @@ describe("a page of records", () => {
   });
 
   it("starts and ends at a time or an offset, in chosen partitions", async () => {
-    const period = { from_time: START_MS + 1_998, until_time: START_MS + 2_002 };
+    const period = { from_ms: START_MS + 1_998, until_ms: START_MS + 2_002 };
     assert.deepEqual(numbers(await allPages("orders", period)), [1_998, 1_999, 2_000, 2_001]);
     const offsets = { partition: 0, from_offset: 2, until_offset: 4, order: "newest" };
     assert.deepEqual(numbers(await allPages("orders", offsets)), [300, 200]);
-    assert.deepEqual(await allPages("orders", { from_time: START_MS + 9_999 }), []);
+    assert.deepEqual(await allPages("orders", { from_ms: START_MS + 9_999 }), []);
     assert.deepEqual(await allPages("orders", { from_offset: 2 ** 52 }), []);
   });
 

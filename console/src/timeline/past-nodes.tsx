@@ -27,7 +27,7 @@ const states = {
 export function ClusterSentence({ data: { at_ms, nodes, partitions } }: Props) {
   const at = `At ${formatTime(at_ms)}`;
   if (nodes === null) return <Summary>{at}, the cluster's state wasn't recorded.</Summary>;
-  const away = nodes.filter(({ state }) => state !== "serving").map(({ broker_id }) => broker_id);
+  const away = nodes.filter(({ state }) => state !== "serving").map(({ node_id }) => node_id);
   const { offline_count: offline = 0, under_replicated_count: lacking = 0 } = partitions ?? {};
   const troubles = [
     away.length > 0 &&
@@ -49,7 +49,7 @@ export function ClusterSentence({ data: { at_ms, nodes, partitions } }: Props) {
   return (
     <Summary tone="ok">
       {at}, {serving}
-      {partitions?.partition_count ? ", and every replica was in sync" : ""}.
+      {partitions?.partitions_count ? ", and every replica was in sync" : ""}.
     </Summary>
   );
 }
@@ -57,15 +57,15 @@ export function ClusterSentence({ data: { at_ms, nodes, partitions } }: Props) {
 export function NodeTable({ data }: Props) {
   const { nodes, partitions, controller_id: controller } = data;
   if (nodes === null) return <Gap what="nodes" coverage={data.nodes_coverage} atMs={data.at_ms} />;
-  const count = (id: number, field: "leader_count" | "replica_count"): string =>
+  const count = (id: number, field: "leaders_count" | "replicas_count"): string =>
     formatNumber(
-      partitions && (partitions.brokers.find(({ broker_id }) => broker_id === id)?.[field] ?? 0),
+      partitions && (partitions.nodes.find(({ node_id }) => node_id === id)?.[field] ?? 0),
     );
   const columns: readonly Column<PastNode>[] = [
     {
       title: "Node",
       width: 150,
-      cell: ({ broker_id: id }) => (
+      cell: ({ node_id: id }) => (
         <>
           node {id} {id === controller && <Tag>controller</Tag>}
         </>
@@ -76,13 +76,13 @@ export function NodeTable({ data }: Props) {
       title: "Leaders",
       isNumber: true,
       width: 84,
-      cell: ({ broker_id }) => count(broker_id, "leader_count"),
+      cell: ({ node_id }) => count(node_id, "leaders_count"),
     },
     {
       title: "Replicas",
       isNumber: true,
       isOptional: true,
-      cell: ({ broker_id }) => count(broker_id, "replica_count"),
+      cell: ({ node_id }) => count(node_id, "replicas_count"),
     },
     ...originColumns("Since"),
   ];
@@ -91,7 +91,7 @@ export function NodeTable({ data }: Props) {
       label="Nodes"
       title="Nodes"
       rows={nodes}
-      rowKey={(node) => node.broker_id}
+      rowKey={(node) => node.node_id}
       columns={columns}
       empty={
         <Empty icon="clock" title="No nodes at this moment">

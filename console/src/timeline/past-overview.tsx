@@ -41,8 +41,8 @@ function Content({ data }: { readonly data: GofkaClusterMoment }) {
       <ClusterSentence data={data} />
       {partitions && (
         <Facts>
-          <Fact label="Topics" value={formatNumber(partitions.topic_count)} />
-          <Fact label="Partitions" value={formatNumber(partitions.partition_count)} />
+          <Fact label="Topics" value={formatNumber(partitions.topics_count)} />
+          <Fact label="Partitions" value={formatNumber(partitions.partitions_count)} />
           <Fact label="Without a leader" value={formatNumber(partitions.offline_count)} />
           <Fact label="Out of sync" value={formatNumber(partitions.under_replicated_count)} />
         </Facts>

@@ -103,11 +103,11 @@ export function originColumns<Row extends Origin>(title: string): readonly Colum
   ];
 }
 
-export const isLacking = ({ replica_ids, in_sync_ids }: PastPartition): boolean =>
-  in_sync_ids.length < replica_ids.length;
+export const isLacking = ({ replicas, in_sync_replicas }: PastPartition): boolean =>
+  in_sync_replicas.length < replicas.length;
 
 function InSync({ partition }: { readonly partition: PastPartition }) {
-  const { replica_ids: replicas, in_sync_ids: inSync } = partition;
+  const { replicas: replicas, in_sync_replicas: inSync } = partition;
   const missing = replicas.filter((id) => !inSync.includes(id));
   return (
     <>
@@ -137,6 +137,6 @@ export const partitionColumns: readonly Column<PastPartition>[] = [
     width: 100,
     grow: 1,
     isOptional: true,
-    cell: (each) => each.replica_ids.join(", "),
+    cell: (each) => each.replicas.join(", "),
   },
 ];

@@ -88,7 +88,7 @@ export function ConnectorsScreen() {
 }
 
 function ListSummary({ list }: { readonly list: List }) {
-  const { connector_count: count, failed_count: failed, running_count: running } = list;
+  const { connectors_count: count, failed_count: failed, running_count: running } = list;
   const all = formatCount(count, "connector");
   if (count === 0) return <Summary>Kafka Connect is up, and has no connectors.</Summary>;
   if (failed === 0)

@@ -42,7 +42,8 @@ export function trendOf({ times, lags }: Samples): number | undefined {
 
 export function LagHistory({ id, samples }: { readonly id: string; readonly samples: Samples }) {
   const series = useMemo(() => [{ name: "Records behind", values: samples.lags }], [samples]);
-  if (cluster.value.is_gofka) return <SeriesChart title="Lag" of={{ group: id }} show="lag" />;
+  if (cluster.value.is_gofka)
+    return <SeriesChart title="Lag" of={{ consumer_group_id: id }} show="lag" />;
   return (
     <Panel title="Lag" note="since you opened this page">
       <Chart label="Records behind" times={samples.times} series={series} height={140} />

@@ -25,7 +25,7 @@ import { ChangeDetail, Sentence, SeverityMark } from "./change.tsx";
 
 export type ChangeFilter = Pick<
   ParametersOf<"listChanges">,
-  "topic_name" | "consumer_group_id" | "broker_id" | "include_internal"
+  "topic_name" | "consumer_group_id" | "node_id" | "include_internal"
 >;
 
 const types = [
@@ -139,7 +139,7 @@ export function ChangeTable({ filter, actions, hasSummary = false }: Props) {
             `${list.count === 0 ? "No changes" : formatCount(list.count, "change")}${until === "" ? since : until}.`}
         </Summary>
       )}
-      <MissingNodes ids={list.data?.missing_broker_ids ?? []} />
+      <MissingNodes ids={list.data?.missing_node_ids ?? []} />
       {list.data?.is_cut && sinceMs !== null && <Cut sinceMs={sinceMs} />}
       <PagedTable
         label="Changes"

@@ -83,8 +83,8 @@ export function ChangeList({ changes }: { readonly changes: readonly Change[] })
 }
 
 export function ChangeDetail({ change }: { readonly change: Change }) {
-  const { from_ms: fromMs, to_ms: toMs, events, event_count: count } = change;
-  const { topic_name: topic, consumer_group_id: group, broker_id: node } = change;
+  const { from_ms: fromMs, to_ms: toMs, events, events_count: count } = change;
+  const { topic_name: topic, consumer_group_id: group, node_id: node } = change;
   const text = (value: string | null) =>
     value === null ? undefined : <bdi>{visibleText(value)}</bdi>;
   const noun = topic !== null ? "topic" : group !== null ? "group" : "node";

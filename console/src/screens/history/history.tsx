@@ -19,7 +19,7 @@ function useSubject():
   const [topic, group, node] = ["topic", "group", "node"].map((name) => useOptionalParameter(name));
   if (topic) return { noun: "topic", name: topic, filter: { topic_name: topic } };
   if (group) return { noun: "group", name: group, filter: { consumer_group_id: group } };
-  return node ? { noun: "node", name: node, filter: { broker_id: Number(node) } } : undefined;
+  return node ? { noun: "node", name: node, filter: { node_id: Number(node) } } : undefined;
 }
 
 export function HistoryScreen() {

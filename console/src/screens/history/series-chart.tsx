@@ -4,7 +4,7 @@ import "./history.css";
 import type { ParametersOf, ResponseOf } from "../../kit/index.ts";
 import { Chart, Choices, Empty, Loaded, Panel, useParameter, useQuery } from "../../kit/index.ts";
 
-type Subject = Pick<ParametersOf<"getSeries">, "topic" | "group">;
+type Subject = Pick<ParametersOf<"getSeries">, "topic_name" | "consumer_group_id">;
 type SeriesName = "records_per_second" | "lag" | "read_per_second";
 
 const names: Readonly<Record<SeriesName, string>> = {

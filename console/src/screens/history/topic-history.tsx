@@ -6,7 +6,7 @@ import { SeriesChart } from "./series-chart.tsx";
 export function TopicHistoryTab({ topic }: { readonly topic: string }) {
   return (
     <>
-      <SeriesChart title="Written" of={{ topic }} show="records_per_second" />
+      <SeriesChart title="Written" of={{ topic_name: topic }} show="records_per_second" />
       <ChangeTable filter={{ topic_name: topic }} />
     </>
   );

@@ -49,7 +49,7 @@ function Episode({
             </>
           )}
         </b>
-        <span class="dim spacer">{formatCount(episode.rebalance_count, "rebalance")}</span>
+        <span class="dim spacer">{formatCount(episode.rebalances_count, "rebalance")}</span>
         {button("Before", fromMs - 1)}
         {button("After", toMs)}
       </div>
@@ -75,7 +75,7 @@ export function WhyRebalanced({ group }: { readonly group: string }) {
   return (
     <Panel title="Why it rebalanced" actions={all}>
       <Loaded query={query} what="the group's rebalances" needs="Describe on the group">
-        {({ episodes, missing_broker_ids: missing, complete_since_ms: sinceMs }) => (
+        {({ episodes, missing_node_ids: missing, complete_since_ms: sinceMs }) => (
           <>
             <MissingNodes ids={missing} />
             {episodes.length === 0 ? (

@@ -46,9 +46,9 @@ const formatNames = {
 const isJson = ({ format, schema_id }: RecordContent): boolean =>
   format === "json" || schema_id !== null;
 
-function isWhole({ key, value, headers, header_count }: KafkaRecord): boolean {
+function isWhole({ key, value, headers, headers_count }: KafkaRecord): boolean {
   const contents = [key, value, ...headers.map((header) => header.value)];
-  return headers.length === header_count && !contents.some((content) => content?.is_truncated);
+  return headers.length === headers_count && !contents.some((content) => content?.is_truncated);
 }
 
 /** A key or a header's value, on a line or a few. */
@@ -60,7 +60,7 @@ function Brief({ content }: { readonly content: RecordContent | null }) {
   return <Name>{prefix + content.text.slice(0, LINE_LENGTH) + (isCut ? "…" : "")}</Name>;
 }
 
-function Headers({ record: { headers, header_count: count } }: { readonly record: KafkaRecord }) {
+function Headers({ record: { headers, headers_count: count } }: { readonly record: KafkaRecord }) {
   const shown = headers.slice(0, HEADERS_SHOWN);
   return (
     <ul class="message-headers">
@@ -181,7 +181,7 @@ function RecordView({ record, wanted }: { readonly record: KafkaRecord; readonly
           of={{
             Key: <Brief content={record.key} />,
             Written: written,
-            Headers: record.header_count === 0 ? undefined : <Headers record={record} />,
+            Headers: record.headers_count === 0 ? undefined : <Headers record={record} />,
           }}
         />
       </div>

@@ -80,6 +80,6 @@ export function scanParameters(selection: Selection): ParametersOf<"searchRecord
     ...tailParameters(selection),
     order: from === "newest" || from === "live" ? "newest" : "oldest",
     from_offset: from === "offset" ? offset : undefined,
-    from_time: from === "time" ? timeMs : undefined,
+    from_ms: from === "time" ? timeMs : undefined,
   };
 }

@@ -26,7 +26,7 @@ export function fullestOf({ directories }: Node): Directory | undefined {
 export function problemsOf(node: Node): Problem[] {
   const name = `Node ${node.node_id}`;
   if (node.is_fenced) {
-    const text = `${name} is down or fenced, with ${formatCount(node.replica_count, "replica")}.`;
+    const text = `${name} is down or fenced, with ${formatCount(node.replicas_count, "replica")}.`;
     return [
       {
         tone: "bad",

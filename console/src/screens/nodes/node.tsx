@@ -71,7 +71,7 @@ function NodeSummary({ node }: { readonly node: Node }) {
   return (
     <Summary tone={problem?.tone ?? "ok"} detail={problem?.advice}>
       {problem?.text ??
-        `Node ${node.node_id} is up, and leads ${formatNumber(node.leader_count)} of its ${formatCount(node.replica_count, "partition")}.`}
+        `Node ${node.node_id} is up, and leads ${formatNumber(node.leaders_count)} of its ${formatCount(node.replicas_count, "partition")}.`}
     </Summary>
   );
 }
@@ -95,8 +95,8 @@ function Disks({ node }: { readonly node: Node }) {
   return (
     <>
       <Facts>
-        <Fact label="Leaders" value={formatNumber(node.leader_count)} />
-        <Fact label="Replicas" value={formatNumber(node.replica_count)} />
+        <Fact label="Leaders" value={formatNumber(node.leaders_count)} />
+        <Fact label="Replicas" value={formatNumber(node.replicas_count)} />
         <Fact label="Out of sync" value={formatNumber(node.out_of_sync_count)} />
         <Fact label="Stored" value={formatBytes(node.size_bytes)} />
       </Facts>

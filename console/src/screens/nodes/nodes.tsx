@@ -43,16 +43,16 @@ const columns: readonly Column<Node>[] = [
     title: "Leaders",
     width: 84,
     isNumber: true,
-    sort: (node) => node.leader_count,
-    cell: (node) => formatNumber(node.leader_count),
+    sort: (node) => node.leaders_count,
+    cell: (node) => formatNumber(node.leaders_count),
   },
   {
     title: "Replicas",
     width: 84,
     isNumber: true,
     isOptional: true,
-    sort: (node) => node.replica_count,
-    cell: (node) => formatNumber(node.replica_count),
+    sort: (node) => node.replicas_count,
+    cell: (node) => formatNumber(node.replicas_count),
   },
 ];
 const diskColumns: readonly Column<Node>[] = [

@@ -42,7 +42,7 @@ const memberColumns: readonly Column<Member>[] = [
     width: 100,
     isNumber: true,
     isOptional: true,
-    cell: (member) => <Time ms={member.last_caught_up_timestamp} />,
+    cell: (member) => <Time ms={member.last_caught_up_ms} />,
   },
 ];
 

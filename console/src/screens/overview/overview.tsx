@@ -66,8 +66,8 @@ function Health({ overview }: Props) {
 }
 
 function Figures({ overview, hasSeries }: Props & { readonly hasSeries: boolean }) {
-  const { broker_count: nodes, serving_broker_count: serving, lagging_groups: lagging } = overview;
-  const internal = overview.internal_partition_count;
+  const { nodes_count: nodes, serving_nodes_count: serving, lagging_groups: lagging } = overview;
+  const internal = overview.internal_partitions_count;
   const rates = sinceFirstSample(useSeries(hasSeries ? {} : null).data?.records_per_second ?? []);
   const link = (screen: string, count: number | null, noun: string) => (
     <a
@@ -87,11 +87,11 @@ function Figures({ overview, hasSeries }: Props & { readonly hasSeries: boolean 
       >
         {serving < nodes ? <span class="warn">{nodes - serving} not serving</span> : "all serving"}
       </Fact>
-      <Fact label="Topics" value={link("topics", overview.topic_count, "topic")}>
-        {formatCount(overview.partition_count, "partition")}
+      <Fact label="Topics" value={link("topics", overview.topics_count, "topic")}>
+        {formatCount(overview.partitions_count, "partition")}
         {overview.status !== "ok" && internal > 0 && `, and ${formatNumber(internal)} internal`}
       </Fact>
-      <Fact label="Groups" value={link("groups", overview.group_count, "group")}>
+      <Fact label="Groups" value={link("groups", overview.groups_count, "group")}>
         {lagging === null
           ? "checking their lag"
           : lagging.length === 0
@@ -159,7 +159,7 @@ function laggingColumns(groups: readonly LaggingGroup[]): readonly Column<Laggin
 
 function Content({ overview }: Props) {
   const { hidden, warnings, has_history, lagging_groups: lagging, changes } = overview;
-  const isNew = overview.topic_count === 0 && hidden.length === 0;
+  const isNew = overview.topics_count === 0 && hidden.length === 0;
   const hasSeries = has_history && overview.may_describe_cluster;
   return (
     <>

@@ -131,7 +131,7 @@ function NodeChoices(props: {
     const notes = [
       node.is_fenced && "fenced",
       node.rack,
-      formatCount(node.replica_count, "replica"),
+      formatCount(node.replicas_count, "replica"),
     ];
     return visibleText(`Node ${node.node_id} (${notes.filter(Boolean).join(", ")})`);
   };

@@ -49,7 +49,7 @@ export function ReassignmentsScreen() {
   const list = usePagedList("listPartitionMoves", {}, { everyMs: 2_000 });
   const planned = useOptionalParameter("plan");
   const [cancel, setCancel] = useState<Omit<CancelProps, "onClose"> | undefined>(undefined);
-  const count = list.data?.partition_count ?? 0;
+  const count = list.data?.partitions_count ?? 0;
   const plan = (): void => setParameters({ plan: "" });
   return (
     <>
@@ -104,7 +104,7 @@ export function ReassignmentsScreen() {
 }
 
 function Overall({ totals }: { readonly totals: ResponseOf<"listPartitionMoves"> }) {
-  const { partition_count: count, copied_bytes: copied, total_bytes: total } = totals;
+  const { partitions_count: count, copied_bytes: copied, total_bytes: total } = totals;
   if (count === 0) return <Summary tone="ok">No partitions are moving.</Summary>;
   const moving = `${formatCount(count, "partition is", "partitions are")} moving`;
   if (copied === null || total === null) {
@@ -162,7 +162,7 @@ function CancelDialog({ count, moves, onDone, onClose }: CancelProps) {
   const submit = async (): Promise<void> => {
     const data = moves?.map(({ topic_name, partition_id }) => ({ topic_name, partition_id }));
     const done = await mutate("cancelReassignments", {}, data ? { data } : {});
-    toast(`Canceled ${formatCount(done.partition_count, "reassignment")}.`);
+    toast(`Canceled ${formatCount(done.partitions_count, "reassignment")}.`);
     onDone?.();
   };
   return (

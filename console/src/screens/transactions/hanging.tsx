@@ -41,7 +41,7 @@ const columns: readonly Column<Transaction>[] = [
     title: "Last write",
     width: 180,
     isOptional: true,
-    cell: (row) => <Time ms={row.last_timestamp} />,
+    cell: (row) => <Time ms={row.last_timestamp_ms} />,
   },
   { title: "Producer id", isNumber: true, isOptional: true, cell: (row) => row.producer_id },
   {
@@ -103,8 +103,8 @@ export function Hanging() {
 }
 
 function FoundSummary({ found }: { readonly found: Found }) {
-  const { data, skipped_partition_count: skipped, skipped_errors: errors } = found;
-  const checked = formatCount(found.checked_partition_count, "partition");
+  const { data, skipped_partitions_count: skipped, skipped_errors: errors } = found;
+  const checked = formatCount(found.checked_partitions_count, "partition");
   return (
     <>
       {data.length === 0 ? (
@@ -156,7 +156,7 @@ function AbortDialog({
       <p>
         This discards the records that producer {producer_id} wrote to{" "}
         <Name>{partitionOf(row)}</Name> from offset {formatNumber(start_offset)} on. Its last record
-        is from <Time ms={row.last_timestamp} />. Other partitions aren't changed.
+        is from <Time ms={row.last_timestamp_ms} />. Other partitions aren't changed.
       </p>
       <Notice tone="warn">
         If the producer is still running, these writes are lost. A running transaction can look

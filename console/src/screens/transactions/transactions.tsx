@@ -41,7 +41,7 @@ const states = new Map([
   ["Dead", "Dead"],
 ]);
 
-const ageOf = ({ start_timestamp: startMs }: Transaction): number | null =>
+const ageOf = ({ start_ms: startMs }: Transaction): number | null =>
   startMs === null ? null : Math.max(0, Date.now() - startMs);
 
 function State({ of }: { readonly of: Transaction }) {
@@ -145,7 +145,7 @@ function Known() {
 
 function KnownSummary({ list }: { readonly list: List }) {
   const { oldest_open: oldest, open_count: count } = list;
-  const known = `The coordinators know ${formatCount(list.transaction_count, "transactional id")}.`;
+  const known = `The coordinators know ${formatCount(list.transactions_count, "transactional id")}.`;
   if (oldest === null)
     return (
       <Summary tone="ok" detail={known}>
@@ -188,7 +188,7 @@ function Detail({ id }: { readonly id: string }) {
             </div>
           ),
         );
-        const startMs = found.start_timestamp;
+        const startMs = found.start_ms;
         const properties = {
           State: <State of={found} />,
           Started: startMs === null ? undefined : <Time ms={startMs} />,

@@ -33,8 +33,8 @@ export const ChangeData = Type.Object(
     by: nullable(Type.String({ description: "The requester's user, client id and address." })),
     topic_name: nullable(Type.String({ description: "Set if the change concerns one topic." })),
     consumer_group_id: nullable(Type.String()),
-    broker_id: nullable(Type.Integer()),
-    event_count: Type.Integer(),
+    node_id: nullable(Type.Integer()),
+    events_count: Type.Integer(),
     events: Type.Array(
       Type.Object({ at_ms: Long, subject: Type.String(), sentence: Type.String() }),
       { description: "The newest 20 of the events that make up the change." },
@@ -50,8 +50,8 @@ export function changeData(change: Change): Static<typeof ChangeData> {
     ...{ subject, sentence, because, by },
     topic_name: topics.length === 1 ? topics[0]! : null,
     consumer_group_id: change.group,
-    broker_id: change.node,
-    event_count: change.eventCount,
+    node_id: change.node,
+    events_count: change.eventCount,
     events: change.events.map((event) => ({
       at_ms: event.atMs,
       subject: shortened(subjectOf(event)),
@@ -63,7 +63,7 @@ export function changeData(change: Change): Static<typeof ChangeData> {
 const coverage = {
   complete_since_ms: nullable(Type.Integer({ description: "Earlier changes aren't included." })),
   is_cut: Type.Boolean({ description: "Older changes exist. Ask with an earlier `to_ms`." }),
-  missing_broker_ids: Type.Array(Type.Integer(), {
+  missing_node_ids: Type.Array(Type.Integer(), {
     description: "Nodes that didn't respond. Rebalances that they recorded are missing.",
   }),
 };
@@ -80,7 +80,7 @@ async function cachedChanges(caller: Caller, { fromMs = 0, toMs = Infinity }: Hi
     changes: changes.filter((change) => change.toMs >= fromMs && change.toMs <= toMs),
     complete_since_ms: completeSinceMs,
     is_cut: startMs > fromMs,
-    missing_broker_ids: missing,
+    missing_node_ids: missing,
   };
 }
 
@@ -93,7 +93,7 @@ async function findChanges(caller: Caller, query: HistoryQuery, showsInternal: b
     changes: changesOf(history.events.filter((event) => showsInternal || !isInternal(event))),
     complete_since_ms: history.completeSinceMs,
     is_cut: history.isCut,
-    missing_broker_ids: await missingNodes(caller.admin, history),
+    missing_node_ids: await missingNodes(caller.admin, history),
   };
 }
 
@@ -113,7 +113,7 @@ const listChanges = clusterRoute(
     query: {
       topic_name: Type.Optional(TopicName),
       consumer_group_id: Type.Optional(Name),
-      broker_id: Type.Optional(Natural),
+      node_id: Type.Optional(Natural),
       type: Type.Optional(oneOf(changeKinds)),
       from_ms: Type.Optional(Long),
       to_ms: Type.Optional(Long),
@@ -129,13 +129,13 @@ const listChanges = clusterRoute(
     const {
       topic_name: topic,
       consumer_group_id: group,
-      broker_id: node,
+      node_id: node,
       type,
       from_ms: fromMs,
       to_ms: toMs,
     } = request.query;
     if ([topic, group, node].filter((each) => each !== undefined).length > 1) {
-      throw new ApiError(400, "use only one of topic_name, consumer_group_id and broker_id");
+      throw new ApiError(400, "use only one of topic_name, consumer_group_id and node_id");
     }
     const given = Object.entries({ topic, group, node, fromMs, toMs }).filter(
       ([, value]) => value !== undefined,

@@ -23,7 +23,7 @@ export const LaggingGroup = Type.Object(
     topic_names: Type.Array(Type.String(), {
       description: "Up to five topics that it's behind on.",
     }),
-    member_count: Type.Integer(),
+    members_count: Type.Integer(),
     lag: Type.Integer(),
     backlog_ms: nullable(
       Type.Integer({ description: "Time to read the lag at the rate of the last five minutes." }),
@@ -55,7 +55,7 @@ export async function laggingGroups(
       const rate = group.members === 0 || recent === undefined ? 0 : readRateOf(recent);
       const topics = group.topics.filter((each) => (each.lag ?? 0) > 0).slice(0, TOPICS_NAMED_MAX);
       return {
-        ...{ consumer_group_id: id, member_count: group.members, lag },
+        ...{ consumer_group_id: id, members_count: group.members, lag },
         topic_names: topics.map(({ topic }) => topic),
         backlog_ms: rate > 0 ? Math.round((1_000 * lag) / rate) : null,
         lag_series: [...(curves?.values.lag ?? [])],

@@ -48,8 +48,8 @@ const PastPartition = Type.Object(
     topic_name: Type.String(),
     partition_id: Type.Integer(),
     leader_id: nullable(Type.Integer()),
-    replica_ids: Ids,
-    in_sync_ids: Ids,
+    replicas: Ids,
+    in_sync_replicas: Ids,
     ...origin,
   },
   { title: "PastPartition" },
@@ -89,28 +89,28 @@ function partitionData(topic: string, each: PartitionSnapshot): Static<typeof Pa
   return {
     ...{ topic_name: topic, partition_id: each.partition },
     leader_id: each.leader === -1 ? null : each.leader,
-    ...{ replica_ids: [...each.replicas], in_sync_ids: [...each.inSync], ...originOf(each.by) },
+    ...{ replicas: [...each.replicas], in_sync_replicas: [...each.inSync], ...originOf(each.by) },
   };
 }
 
 // ---------------------------------------------------------------- the cluster
 
 const PastNode = Type.Object(
-  { broker_id: Type.Integer(), state: oneOf(["starting", "serving", "away"]), ...origin },
+  { node_id: Type.Integer(), state: oneOf(["starting", "serving", "away"]), ...origin },
   { title: "PastNode" },
 );
 
 const PastPartitions = Type.Object(
   {
-    topic_count: Type.Integer(),
-    partition_count: Type.Integer(),
+    topics_count: Type.Integer(),
+    partitions_count: Type.Integer(),
     offline_count: Type.Integer(),
     under_replicated_count: Type.Integer(),
-    brokers: Type.Array(
+    nodes: Type.Array(
       Type.Object({
-        broker_id: Type.Integer(),
-        leader_count: Type.Integer(),
-        replica_count: Type.Integer(),
+        node_id: Type.Integer(),
+        leaders_count: Type.Integer(),
+        replicas_count: Type.Integer(),
       }),
     ),
     troubled: Type.Array(PastPartition, {
@@ -149,7 +149,7 @@ const getClusterMoment = clusterRoute(
     const coverage = coverageOf(history, atMs);
     const elections = history.events.filter((event) => event.what === "controller");
     const nodes = nodesAt(history.events, atMs, brokers).map(({ node, is, by }) => ({
-      broker_id: node,
+      node_id: node,
       state: is,
       ...originOf(by),
     }));
@@ -187,25 +187,25 @@ function summaryOf(
   topics: Iterable<readonly [string, readonly PartitionSnapshot[]]>,
 ): Static<typeof PastPartitions> {
   const counts = {
-    topic_count: 0,
-    partition_count: 0,
+    topics_count: 0,
+    partitions_count: 0,
     offline_count: 0,
     under_replicated_count: 0,
   };
-  const brokers = new Map<
+  const nodes = new Map<
     number,
-    { broker_id: number; leader_count: number; replica_count: number }
+    { node_id: number; leaders_count: number; replicas_count: number }
   >();
   const troubled: Static<typeof PastPartition>[] = [];
   for (const [topic, partitions] of topics) {
-    if (partitions.length > 0) counts.topic_count += 1;
-    counts.partition_count += partitions.length;
+    if (partitions.length > 0) counts.topics_count += 1;
+    counts.partitions_count += partitions.length;
     for (const each of partitions) {
       for (const id of each.replicas) {
-        if (!brokers.has(id)) brokers.set(id, { broker_id: id, leader_count: 0, replica_count: 0 });
-        const broker = brokers.get(id)!;
-        broker.replica_count += 1;
-        if (id === each.leader) broker.leader_count += 1;
+        if (!nodes.has(id)) nodes.set(id, { node_id: id, leaders_count: 0, replicas_count: 0 });
+        const node = nodes.get(id)!;
+        node.replicas_count += 1;
+        if (id === each.leader) node.leaders_count += 1;
       }
       if (each.leader === -1) counts.offline_count += 1;
       else if (each.inSync.length < each.replicas.length) counts.under_replicated_count += 1;
@@ -213,7 +213,7 @@ function summaryOf(
       if (troubled.length < TROUBLED_MAX) troubled.push(partitionData(topic, each));
     }
   }
-  return { ...counts, brokers: [...brokers.values()], troubled };
+  return { ...counts, nodes: [...nodes.values()], troubled };
 }
 
 // ---------------------------------------------------------------- a topic

@@ -50,12 +50,12 @@ const Overview = Type.Object(
     bootstrap_servers: Type.String({
       description: "The brokers' addresses, as this server sees them.",
     }),
-    broker_count: Count,
-    serving_broker_count: Count,
-    topic_count: Type.Integer({ description: "Without internal topics." }),
-    partition_count: Type.Integer({ description: "Without internal topics." }),
-    internal_partition_count: Count,
-    group_count: nullable(Count),
+    nodes_count: Count,
+    serving_nodes_count: Count,
+    topics_count: Type.Integer({ description: "Without internal topics." }),
+    partitions_count: Type.Integer({ description: "Without internal topics." }),
+    internal_partitions_count: Count,
+    groups_count: nullable(Count),
     stored_bytes: nullable(
       Type.Integer({ description: "Size of all replicas. Null while loading or hidden." }),
     ),
@@ -110,7 +110,7 @@ class Overviews {
     const versions = JSON.stringify({ ...watched.versions, groups: 0 });
     const built = this.#built;
     if (built?.versions !== versions) return await this.#rebuild(watched, versions);
-    const { partition_count: count, lagging_groups: lagging } = built.figures;
+    const { partitions_count: count, lagging_groups: lagging } = built.figures;
     const reuseMs = Math.floor(count / 1_000) * REUSE_MS_PER_1000;
     const ageMs = monotonicMs() - built.atMs;
     if (ageMs >= 2 * reuseMs) return await this.#rebuild(watched, versions);
@@ -169,11 +169,11 @@ class Overviews {
       bootstrap_servers: cluster.brokers
         .map(({ host, port }) => `${host.includes(":") ? `[${host}]` : host}:${port}`)
         .join(),
-      broker_count: health.brokers + health.down.length + health.silent.length,
-      serving_broker_count: health.brokers,
-      topic_count: own.length,
-      partition_count: partitionCount,
-      internal_partition_count: health.partitions - partitionCount,
+      nodes_count: health.brokers + health.down.length + health.silent.length,
+      serving_nodes_count: health.brokers,
+      topics_count: own.length,
+      partitions_count: partitionCount,
+      internal_partitions_count: health.partitions - partitionCount,
       stored_bytes:
         sizes === undefined || sizes.asOfMs === null
           ? null
@@ -190,13 +190,13 @@ class Overviews {
       void pause(LOAD_LATER_MS)
         .then(() => groups.soon())
         .catch(() => {});
-      return { group_count: null, lagging_groups: null, hidden: [] };
+      return { groups_count: null, lagging_groups: null, hidden: [] };
     }
     const listed = await groups.soon();
     const { asOfMs, error } = await lags.soon();
     const failure = listed.error ?? error;
     return {
-      group_count: listed.asOfMs === null ? null : listed.values.size,
+      groups_count: listed.asOfMs === null ? null : listed.values.size,
       lagging_groups: asOfMs === null ? null : await laggingGroups(lags, curvesOf),
       hidden: failure === null ? [] : [`Some groups or their lag are missing: ${failure.message}`],
     };

@@ -15,7 +15,7 @@ const Episode = Type.Object(
   {
     from_ms: Long,
     to_ms: Long,
-    rebalance_count: Type.Integer(),
+    rebalances_count: Type.Integer(),
     sentences: Type.Array(Type.String(), {
       description: "What happened, and which members caused delays.",
     }),
@@ -40,7 +40,7 @@ export const explainGroup = clusterRoute(
           description: "The newest 20 series of rebalances, newest first.",
         }),
         complete_since_ms: nullable(Long),
-        missing_broker_ids: Type.Array(Type.Integer()),
+        missing_node_ids: Type.Array(Type.Integer()),
       },
       { title: "GofkaGroupExplanation" },
     ),
@@ -53,12 +53,12 @@ export const explainGroup = clusterRoute(
       episodes: episodesOf(history.events)
         .slice(0, EPISODES_MAX)
         .map(({ fromMs, toMs, rebalances, what, advice }) => ({
-          ...{ from_ms: fromMs, to_ms: toMs, rebalance_count: rebalances },
+          ...{ from_ms: fromMs, to_ms: toMs, rebalances_count: rebalances },
           sentences: what.map(shortened),
           advice: advice.map(shortened),
         })),
       complete_since_ms: history.completeSinceMs,
-      missing_broker_ids: await missingNodes(admin, history),
+      missing_node_ids: await missingNodes(admin, history),
     };
   },
 );

@@ -20,8 +20,8 @@ export const getSeries = clusterRoute(
     tag: "History",
     summary: "Get throughput or lag over time, for a topic, a group or the whole cluster",
     query: {
-      topic: Type.Optional(TopicName),
-      group: Type.Optional(Name),
+      topic_name: Type.Optional(TopicName),
+      consumer_group_id: Type.Optional(Name),
       span: Type.Optional(Span),
     },
     response: Type.Object(
@@ -40,10 +40,13 @@ export const getSeries = clusterRoute(
       { title: "GofkaSeries" },
     ),
   },
-  async ({ caller, query: { span = "hour", ...subject } }) => {
-    const count = Object.keys(subject).length;
-    if (count > 1) throw new ApiError(400, "use only one of topic and group");
-    const curves = await askCurves(caller.admin, { ...subject, total: count === 0, curves: span });
+  async ({ caller, query: { span = "hour", topic_name: topic, consumer_group_id: group } }) => {
+    if (topic !== undefined && group !== undefined) {
+      throw new ApiError(400, "use only one of topic_name and consumer_group_id");
+    }
+    const subject =
+      topic !== undefined ? { topic } : group !== undefined ? { group } : { total: true };
+    const curves = await askCurves(caller.admin, { ...subject, curves: span });
     return {
       ...{ kind: "GofkaSeries" as const, span, step_ms: stepMsOf(span) },
       until_ms: curves?.untilMs ?? null,

@@ -108,7 +108,7 @@ export const connectorRoutes = [
       response: Type.Object(
         {
           ...listFields("KafkaConnectorList", Connector),
-          connector_count: Type.Integer({
+          connectors_count: Type.Integer({
             description: "Ignores `search`, like the other counts.",
           }),
           running_count: Type.Integer(),
@@ -123,7 +123,7 @@ export const connectorRoutes = [
       return {
         kind: "KafkaConnectorList",
         ...pageOf(request, rows, listing),
-        connector_count: rows.length,
+        connectors_count: rows.length,
         running_count: rows.filter((row) => row.state === "RUNNING" && !row.has_failed).length,
         failed_count: rows.filter((row) => row.has_failed).length,
       } as const;

@@ -54,10 +54,10 @@ const Node = Type.Object(
     rack: nullable(Type.String()),
     is_fenced: Type.Boolean(),
     is_controller: nullable(Type.Boolean({ description: "True if it leads the metadata quorum." })),
-    leader_count: Type.Integer({
+    leaders_count: Type.Integer({
       description: "Counts and sizes cover the topics that you may see.",
     }),
-    replica_count: Type.Integer(),
+    replicas_count: Type.Integer(),
     out_of_sync_count: Type.Integer(),
     electable_count: Type.Integer({
       description: "Partitions that `leaders:elect` would return to it.",
@@ -82,8 +82,8 @@ const listing: ListOptions<Node> = {
   sorts: {
     node_id: (row) => row.node_id,
     rack: (row) => row.rack,
-    leader_count: (row) => row.leader_count,
-    replica_count: (row) => row.replica_count,
+    leaders_count: (row) => row.leaders_count,
+    replicas_count: (row) => row.replicas_count,
     size_bytes: (row) => row.size_bytes,
   },
 };
@@ -147,8 +147,8 @@ async function nodesOf(caller: Caller) {
       rack: broker?.rack ?? null,
       is_fenced: broker?.isFenced ?? true,
       is_controller: details?.controller === undefined ? null : details.controller === id,
-      leader_count: load.leaders,
-      replica_count: load.replicas,
+      leaders_count: load.leaders,
+      replicas_count: load.replicas,
       out_of_sync_count: load.outOfSync,
       electable_count: load.electable,
       size_bytes: sizes.length === 0 ? null : sizes.reduce((sum, bytes) => sum + bytes),

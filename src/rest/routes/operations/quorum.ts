@@ -22,8 +22,8 @@ const Member = Type.Object(
     addresses: Type.Array(Type.String()),
     is_following: Type.Boolean({ description: "False after 10 seconds without a fetch." }),
     lag: Type.Integer({ description: "Number of log entries behind the leader." }),
-    last_fetch_timestamp: Time,
-    last_caught_up_timestamp: Time,
+    last_fetch_ms: Time,
+    last_caught_up_ms: Time,
   },
   { title: "KafkaQuorumMember" },
 );
@@ -82,8 +82,8 @@ export const quorumRoutes = [
           addresses: member.listeners.map(bootstrapAddress),
           is_following: isFollowing(quorum, member),
           lag: lagOf(quorum, member),
-          last_fetch_timestamp: member.lastFetchMs,
-          last_caught_up_timestamp: member.lastCaughtUpMs,
+          last_fetch_ms: member.lastFetchMs,
+          last_caught_up_ms: member.lastCaughtUpMs,
         })),
       } as const;
     },

@@ -53,7 +53,10 @@ const PlanRequest = strict(
   "PlanReassignmentsRequest",
 );
 
-const Changed = Type.Object({ partition_count: Type.Integer() }, { title: "ChangedReassignments" });
+const Changed = Type.Object(
+  { partitions_count: Type.Integer() },
+  { title: "ChangedReassignments" },
+);
 
 const listing: ListOptions<PartitionMove> = {
   text: (row) => `${row.topic_name}-${row.partition_id}`,
@@ -104,7 +107,7 @@ async function alter(
   );
   await caller.admin.alterPartitionReassignments({ topics });
   for (const { topic } of topics) caller.state(Catalog).topicChanged(topic);
-  return { partition_count: changes.length };
+  return { partitions_count: changes.length };
 }
 
 async function plan(admin: KafkaAdmin, request: Static<typeof PlanRequest>): Promise<Move[]> {
@@ -147,7 +150,7 @@ export const reassignmentRoutes = [
       response: Type.Object(
         {
           ...listFields("KafkaPartitionMoveList", PartitionMove),
-          partition_count: Type.Integer({ description: "Ignores `search`, like the bytes." }),
+          partitions_count: Type.Integer({ description: "Ignores `search`, like the bytes." }),
           copied_bytes: Bytes,
           total_bytes: Bytes,
         },
@@ -160,7 +163,7 @@ export const reassignmentRoutes = [
       return {
         kind: "KafkaPartitionMoveList",
         ...pageOf(request, rows, listing),
-        partition_count: rows.length,
+        partitions_count: rows.length,
         copied_bytes: sumOf(rows, "copied_bytes"),
         total_bytes: sumOf(rows, "total_bytes"),
       } as const;

@@ -23,7 +23,7 @@ const summaryFields = {
   state: Type.String({ description: "For example Ongoing or CompleteCommit." }),
   producer_id: Type.Integer(),
   coordinator_id: Type.Integer(),
-  start_timestamp: nullable(Type.Integer({ description: "Null if no transaction is open." })),
+  start_ms: nullable(Type.Integer({ description: "Null if no transaction is open." })),
 };
 const Summary = Type.Object(summaryFields, { title: "KafkaTransactionSummary" });
 type Summary = Static<typeof Summary>;
@@ -44,7 +44,7 @@ const Hanging = Type.Object(
     ...partitionFields,
     producer_id: Type.Integer(),
     start_offset: Type.Integer(),
-    last_timestamp: Type.Integer({ description: "Timestamp of the producer's last record." }),
+    last_timestamp_ms: Type.Integer({ description: "Timestamp of the producer's last record." }),
     transactional_id: nullable(Type.String()),
   },
   { title: "KafkaHangingTransaction" },
@@ -56,13 +56,13 @@ const listing: ListOptions<Summary> = {
     transactional_id: (row) => row.transactional_id,
     state: (row) => row.state,
     producer_id: (row) => row.producer_id,
-    start_timestamp: (row) => row.start_timestamp,
+    start_ms: (row) => row.start_ms,
   },
 };
 
 const hangingListing: ListOptions<Static<typeof Hanging>> = {
   text: (row) => `${row.topic_name} ${row.transactional_id ?? ""}`,
-  sorts: { last_timestamp: (row) => row.last_timestamp, topic_name: (row) => row.topic_name },
+  sorts: { last_timestamp_ms: (row) => row.last_timestamp_ms, topic_name: (row) => row.topic_name },
 };
 
 function summaryOf(transaction: ListedTransaction | DescribedTransaction): Summary {
@@ -73,7 +73,7 @@ function summaryOf(transaction: ListedTransaction | DescribedTransaction): Summa
     producer_id: producerId,
     coordinator_id: coordinator,
     // A coordinator keeps the start time of a transaction that has ended.
-    start_timestamp: isOpen(state) && "startedMs" in transaction ? transaction.startedMs : null,
+    start_ms: isOpen(state) && "startedMs" in transaction ? transaction.startedMs : null,
   };
 }
 
@@ -103,8 +103,8 @@ async function findHanging(admin: KafkaAdmin, topic?: string, olderThanMs?: numb
   return {
     found: await admin.findHangingTransactions(suspects, olderThanMs),
     counts: {
-      checked_partition_count: checked.length,
-      skipped_partition_count: partitions.length - checked.length,
+      checked_partitions_count: checked.length,
+      skipped_partitions_count: partitions.length - checked.length,
       skipped_errors: [...reasons],
     },
   };
@@ -125,7 +125,7 @@ export const transactionRoutes = [
       response: Type.Object(
         {
           ...listFields("KafkaTransactionList", Summary),
-          transaction_count: Type.Integer({
+          transactions_count: Type.Integer({
             description: "Ignores the filters, like the next two.",
           }),
           open_count: Type.Integer(),
@@ -144,12 +144,12 @@ export const transactionRoutes = [
       const all = await summariesOf(admin, transactions);
       const rows = all.filter(({ state }) => state === (request.query.state ?? state));
       const [oldest = null] = all
-        .filter((row) => row.start_timestamp !== null)
-        .sort((a, b) => a.start_timestamp! - b.start_timestamp!);
+        .filter((row) => row.start_ms !== null)
+        .sort((a, b) => a.start_ms! - b.start_ms!);
       return {
         kind: "KafkaTransactionList",
         ...pageOf(request, rows, listing),
-        transaction_count: all.length,
+        transactions_count: all.length,
         open_count: all.filter(({ state }) => isOpen(state)).length,
         oldest_open: oldest,
         unavailable_coordinators: [...errors].map(([node_id, { message }]) => ({
@@ -201,8 +201,8 @@ export const transactionRoutes = [
       response: Type.Object(
         {
           ...listFields("KafkaHangingTransactionList", Hanging),
-          checked_partition_count: Type.Integer(),
-          skipped_partition_count: Type.Integer(),
+          checked_partitions_count: Type.Integer(),
+          skipped_partitions_count: Type.Integer(),
           skipped_errors: Type.Array(Type.String(), { description: "Kafka's error names." }),
         },
         { title: "KafkaHangingTransactionList" },
@@ -220,7 +220,7 @@ export const transactionRoutes = [
         partition_id: each.partition,
         producer_id: each.producerId,
         start_offset: each.start,
-        last_timestamp: each.lastTimestampMs,
+        last_timestamp_ms: each.lastTimestampMs,
         transactional_id: each.transactionalId,
       }));
       const page = pageOf(request, rows, hangingListing);

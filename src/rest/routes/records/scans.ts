@@ -52,7 +52,7 @@ async function startScan<Item>(
 ): Promise<Scanning<Item>> {
   const { query } = request;
   const { log, decoders, filter: matches } = await startReading(request);
-  const { from_time: fromMs, until_time: untilMs } = query;
+  const { from_ms: fromMs, until_ms: untilMs } = query;
   const isBackward = query.order === "newest";
   const scope = { topic: log.topic, topicId: log.topicId, isBackward };
   const resumed = positionsIn(scope, query.cursor);

@@ -40,8 +40,8 @@ export const scanQuery = {
   ),
   from_offset: long("First offset in each partition."),
   until_offset: long("Offset at which each partition ends (exclusive)."),
-  from_time: long("Milliseconds since 1970."),
-  until_time: long("Each partition ends before its first record at or after this time."),
+  from_ms: long("Milliseconds since 1970."),
+  until_ms: long("Each partition ends before its first record at or after this time."),
   ...selectionQuery,
 };
 
@@ -76,7 +76,7 @@ export const KafkaRecord = Type.Object(
     key: nullable(RecordContent),
     value: nullable(RecordContent),
     headers: Type.Array(RecordHeader),
-    header_count: Type.Integer({ description: "Includes headers that a preview omits." }),
+    headers_count: Type.Integer({ description: "Includes headers that a preview omits." }),
   },
   { title: "KafkaRecord" },
 );

@@ -33,7 +33,7 @@ export function shownRecord(
       const value = content && { ...content, problem: null };
       return { name: truncated(header.key, Math.max(PREVIEW.key, extent.key)).text, value };
     }),
-    header_count: headers.length,
+    headers_count: headers.length,
   };
 }
 
