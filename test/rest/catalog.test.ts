@@ -67,6 +67,26 @@ describe("facts", () => {
     assert.deepEqual([...(await loading).values.keys()], ["a", "c"]);
   });
 
+  it("doesn't answer with an empty cache that was cleared during the request", async () => {
+    const checkReachable = async () => facts.clear();
+    const { facts } = factsOf(new Map([["a", 5_000]]), { checkReachable });
+    await facts.all();
+    assert.equal((await facts.all()).values.size, 1);
+  });
+
+  it("doesn't keep the result of a load that began before the cache was cleared", async () => {
+    const cluster = new Map([["a", 5_000]]);
+    const { facts, gate } = factsOf(cluster);
+    const held = Promise.withResolvers<void>();
+    gate.opened = held.promise;
+    const loading = facts.all();
+    cluster.set("a", 6_000);
+    facts.clear();
+    held.resolve();
+    await loading;
+    assert.equal((await facts.all()).values.get("a"), 6_000);
+  });
+
   it("answers without the figures of a large cluster, and loads them afterward", async () => {
     const cluster = new Map([["a", 5_000]]);
     const { facts } = factsOf(cluster, { base: factsOf(cluster).facts });

@@ -120,6 +120,16 @@ describe("a page of records", () => {
     assert.deepEqual(await allPages("orders", { from_offset: 2 ** 52 }), []);
   });
 
+  it("keeps to from_offset when a shorter partition grows between two pages", async () => {
+    const toPartition = (partition: number, count: number) =>
+      upTo(count).map((n) => ({ partition, value: `${partition}:${n}` }));
+    await create("growing", 2, toPartition(0, 4));
+    const query = { from_offset: 2, limit: 1 };
+    const { cursor } = (await get("growing", "records", query)).body.progress;
+    await send("growing", toPartition(1, 3));
+    assert.deepEqual(texts(await allPages("growing", { ...query, cursor })), ["0:3", "1:2"]);
+  });
+
   it("has the last N records despite transaction markers and aborted records", async () => {
     await create("paid", 1);
     await using writer = api.kafka.producer({ transactionalId: "paid", linger: 0 });

@@ -91,6 +91,7 @@ describe("topics", () => {
     const remove = (some: unknown) =>
       api.call("POST", "/topics/trimmed/records:delete", { offsets: some });
     assert.equal((await remove([...offsets, { partition_id: 2, offset: 0 }])).status, 404);
+    assert.equal((await remove([{ partition_id: 0, offset: 1 }, ...offsets])).status, 400);
     assert.equal((await get("/topic-summaries/trimmed")).records, 11);
     assert.equal((await remove(offsets)).status, 204);
     assert.equal((await get("/topic-summaries/trimmed")).records, 1);
@@ -110,6 +111,12 @@ describe("groups", () => {
     const lagging = await get("/group-summaries?show=lagging");
     assert.deepEqual(column(lagging, "consumer_group_id"), ["billing"]);
     assert.deepEqual(column(await get("/consumer-groups/billing/offsets"), "lag"), [6, 0, 1, 0]);
+  });
+
+  it("rejects a reset that names a partition twice", async () => {
+    const offsets = [10, 0].map((offset) => ({ topic_name: "orders", partition_id: 0, offset }));
+    const { body } = await api.call("POST", "/consumer-groups/shipping/offsets:reset", { offsets });
+    assert.equal(body?.message, "the request names partition orders-0 twice");
   });
 
   it("previews each kind of reset, and says when it misses the target", async () => {

@@ -103,6 +103,8 @@ export class TopicLog {
 
   /** Omits partitions that fail, unless all do. A time after the last record gives Infinity. */
   async offsets(at: OffsetAt, partitions = this.#available): Promise<Positions> {
+    // The client may be closed by now, and a request would make it connect again.
+    this.signal.throwIfAborted();
     const { admin, topic, readCommitted } = this.#options;
     const wanted = partitions.map((partition) => ({ topic, partition, at }));
     const offsets = new Map<number, number>();

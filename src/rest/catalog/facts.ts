@@ -72,6 +72,7 @@ export class Facts<Value> {
   readonly #changedMs = new Map<string, number>();
   #loading: Promise<void> | undefined;
   #isScheduled = false;
+  #clearCount = 0;
 
   constructor(source: Source<Value>) {
     this.#source = source;
@@ -108,6 +109,8 @@ export class Facts<Value> {
       this.#reloadLater();
     } else await this.#reload();
     if (this.#loadedMs < askedMs) await this.#refresh([...this.#changedMs.keys()]);
+    // The cache may have been cleared while this request waited.
+    if (this.#loadedMs === -Infinity) await this.#reload();
     return this.known;
   }
 
@@ -143,6 +146,7 @@ export class Facts<Value> {
   }
 
   clear(): void {
+    this.#clearCount += 1;
     this.#values = new Map();
     this.#version++;
     this.#weight = 0;
@@ -183,7 +187,7 @@ export class Facts<Value> {
   }
 
   async #loadAll(): Promise<void> {
-    const [startMs, asOfMs] = [monotonicMs(), wallMs()];
+    const [startMs, asOfMs, clearCount] = [monotonicMs(), wallMs(), this.#clearCount];
     const { values, error } = await this.#source.load(null).catch((failure: unknown) => {
       this.clear();
       this.#error = failure instanceof ClientError ? failure : null;
@@ -200,7 +204,8 @@ export class Facts<Value> {
     this.#error = error;
     this.#weight = this.#weightOf(values.values());
     this.#asOfMs = asOfMs;
-    this.#loadedMs = startMs;
+    // A load that overlaps a `clear` may have missed its cause, so the next request loads again.
+    this.#loadedMs = clearCount === this.#clearCount ? startMs : -Infinity;
   }
 
   async #refresh(keys: readonly string[]): Promise<void> {
