@@ -1,6 +1,7 @@
 // Computes the offsets that a reset would commit, for `gofka groups reset` and the REST API.
 
 import type { KafkaAdmin, OffsetAt, TopicPartition } from "../../clients/node/src/index.ts";
+import { keyOf } from "./reassignments.ts";
 
 export type ResetTarget =
   | { readonly at: "earliest" | "latest" | number }
@@ -41,15 +42,13 @@ export async function planReset(
   partitions: readonly TopicPartition[],
   { groupId, offsets }: Committed = { groupId: "", offsets: [] },
 ): Promise<PlannedOffset[]> {
-  const committed = new Map(
-    offsets.map((each) => [`${each.topic} ${each.partition}`, each.offset]),
-  );
+  const committed = new Map(offsets.map((each) => [keyOf(each), each.offset]));
   const at = "at" in target ? target.at : undefined;
   // The time comes first, so that no offset that it finds lies beyond the bounds.
   const found = typeof at === "number" ? await offsetsAt(admin, partitions, at) : [];
   const bounds = await boundsOf(admin, partitions);
   return partitions.map(({ topic, partition }, i) => {
-    const before = committed.get(`${topic} ${partition}`) ?? null;
+    const before = committed.get(keyOf({ topic, partition })) ?? null;
     const { begin, end } = bounds[i]!;
     const planned = { topic, partition, before, begin, end };
     if (found[i] === -1)

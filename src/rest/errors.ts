@@ -3,6 +3,7 @@
 import Type from "typebox";
 import type { Static } from "typebox";
 import { ClientError } from "../../clients/node/src/index.ts";
+import { RecordsError } from "../records/records-error.ts";
 
 export const ErrorBody = Type.Object(
   {
@@ -48,9 +49,13 @@ const statuses: readonly (readonly [code: RegExp, status: number, errorCode?: nu
   [/^/, 503, 50003],
 ];
 
+const recordsStatuses = { invalid: 400, missing: 404, replaced: 409, unavailable: 503 } as const;
+
 /** Returns undefined for an error that is a bug in the server. */
 export function apiErrorOf(error: unknown): ApiError | undefined {
   if (error instanceof ApiError) return error;
+  if (error instanceof RecordsError)
+    return new ApiError(recordsStatuses[error.kind], error.message);
   if (error instanceof ClientError) {
     const [, status, errorCode] = statuses.find(([code]) => code.test(error.code))!;
     return new ApiError(status, error.message, errorCode);
@@ -58,6 +63,19 @@ export function apiErrorOf(error: unknown): ApiError | undefined {
   // Fastify's errors for malformed requests have a status.
   const { statusCode = 500, message } = error as Error & { statusCode?: number };
   return statusCode < 500 ? new ApiError(statusCode, message) : undefined;
+}
+
+/** Like `apiErrorOf`, but throws a bug in the server again. */
+export function failureOf(error: unknown): ApiError {
+  const known = apiErrorOf(error);
+  if (known === undefined) throw error;
+  return known;
+}
+
+type Denial = `${string}_AUTHORIZATION_FAILED`;
+
+export function isDenial(error: unknown): error is ClientError & { readonly code: Denial } {
+  return error instanceof ClientError && error.code.endsWith("_AUTHORIZATION_FAILED");
 }
 
 /** Returns the error for a request that no route matches. */

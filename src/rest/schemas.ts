@@ -1,7 +1,7 @@
 // Schemas that many routes share.
 
 import Type from "typebox";
-import type { TObject, TProperties, TSchema } from "typebox";
+import type { TObject, TProperties, TSchema, TSchemaOptions } from "typebox";
 
 const INT32_MAX = 0x7fff_ffff;
 
@@ -16,8 +16,8 @@ export const Name = Type.String({ minLength: 1, maxLength: 8_191 });
 export const nullable = <T extends TSchema>(schema: T) => Type.Union([schema, Type.Null()]);
 
 /** One of a fixed set of words. */
-export function oneOf<const Word extends string>(words: readonly Word[], description?: string) {
-  return Type.Unsafe<Word>(Type.String({ enum: words, ...(description && { description }) }));
+export function oneOf<const Word extends string>(words: readonly Word[], options?: TSchemaOptions) {
+  return Type.Unsafe<Word>(Type.String({ enum: words, ...options }));
 }
 
 /** An object in a request. Unknown fields are rejected, so a typo can't go unnoticed. */

@@ -30,7 +30,9 @@ export async function spansOf(log: TopicLog, bounds: Bounds, resumed: Positions)
     const position = resumed.get(partition);
     // A cursor is at the end of a partition that hadn't reached `fromOffset` yet.
     const asked =
-      isBackward || position === undefined ? (fromOffset ?? start) : Math.max(position, fromOffset ?? 0);
+      isBackward || position === undefined
+        ? (fromOffset ?? start)
+        : Math.max(position, fromOffset ?? 0);
     if (asked < start) log.noticeDeleted(partition, start);
     const high = Math.min(end, last, untilOffset, (isBackward ? position : undefined) ?? Infinity);
     return [{ partition, low: Math.min(high, Math.max(start, first, asked)), high }];

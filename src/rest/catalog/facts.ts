@@ -10,6 +10,7 @@ import {
   setTimeout,
   wallMs,
 } from "../../../protocol/src/base/timers.ts";
+import { isDenial } from "../errors.ts";
 
 export type Loaded<Value> = {
   /** By topic name or group id. */
@@ -227,12 +228,6 @@ export class Facts<Value> {
       if (this.#changedMs.get(key)! + SETTLE_MS < loadedMs) this.#changedMs.delete(key);
     }
   }
-}
-
-type Denial = `${string}_AUTHORIZATION_FAILED`;
-
-export function isDenial(error: unknown): error is ClientError & { readonly code: Denial } {
-  return error instanceof ClientError && error.code.endsWith("_AUTHORIZATION_FAILED");
 }
 
 function copy<Value>(key: string, from: Map<string, Value>, to: Map<string, Value>): void {

@@ -6,8 +6,8 @@ import type {
   KafkaAdmin,
   ListedGroup,
 } from "../../../clients/node/src/index.ts";
+import { isDenial } from "../errors.ts";
 import type { Loaded } from "./facts.ts";
-import { isDenial } from "./facts.ts";
 
 /** A group's progress without its partitions, which would take too much memory. */
 export type GroupLag = {

@@ -10,8 +10,9 @@ import {
 } from "../../../clients/node/src/index.ts";
 import { monotonicMs } from "../../../protocol/src/base/timers.ts";
 import type { Caller } from "../caller.ts";
+import { isDenial } from "../errors.ts";
+import { oneOf } from "../schemas.ts";
 import type { Known } from "./facts.ts";
-import { isDenial } from "./facts.ts";
 
 const subjects = {
   topics: { name: "topics", needs: "DESCRIBE on them" },
@@ -28,8 +29,8 @@ export type Subject = keyof typeof subjects;
 
 const Notice = Type.Object(
   {
-    about: Type.Enum(Object.keys(subjects) as Subject[]),
-    reason: Type.Enum(["denied", "unavailable", "loading"]),
+    about: oneOf(Object.keys(subjects) as Subject[]),
+    reason: oneOf(["denied", "unavailable", "loading"]),
     message: Type.String(),
   },
   { title: "ListNotice" },

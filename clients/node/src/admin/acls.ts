@@ -146,3 +146,8 @@ export async function deleteAcls(
     };
   });
 }
+
+/** Returns the values of `AclOperationTypes` in a response's field of authorized operations. */
+export function operationsIn(bits: number): number[] {
+  return Object.values(AclOperationTypes).filter((code) => (bits & (1 << code)) !== 0);
+}

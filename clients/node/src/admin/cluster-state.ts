@@ -30,7 +30,7 @@ import {
   RemoveRaftVoterResponse,
 } from "../../../../protocol/src/kafka/messages/81-remove-raft-voter.ts";
 import type { ClientError } from "../client-error.ts";
-import { AclOperationTypes } from "./acls.ts";
+import { operationsIn } from "./acls.ts";
 import { accept, errorIn, isNotServed, LACKING } from "./answers.ts";
 import type { AdminRequests } from "./requests.ts";
 
@@ -100,8 +100,7 @@ async function describeByMetadata(requests: AdminRequests): Promise<DescribedClu
 export async function describeClusterOperations(requests: AdminRequests): Promise<number[]> {
   const body = { includeClusterAuthorizedOperations: true };
   const answer = accept(await requests.any(clusterApi, body, { mayRepeat: true }));
-  const bits = answer.clusterAuthorizedOperations;
-  return Object.values(AclOperationTypes).filter((code) => (bits & (1 << code)) !== 0);
+  return operationsIn(answer.clusterAuthorizedOperations);
 }
 
 /** The reason why a broker didn't answer a ping. */

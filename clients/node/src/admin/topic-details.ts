@@ -9,7 +9,7 @@ import {
   MetadataRequest,
   MetadataResponse,
 } from "../../../../protocol/src/kafka/messages/03-metadata.ts";
-import { AclOperationTypes } from "./acls.ts";
+import { operationsIn } from "./acls.ts";
 import { accept, LACKING } from "./answers.ts";
 import type { DescribedConfig } from "./configs.ts";
 import { sourceOf } from "./configs.ts";
@@ -65,8 +65,7 @@ export async function describeTopicOperations(
     includeTopicAuthorizedOperations: true,
   };
   const { topics } = await requests.any(metadataApi, body, { mayRepeat: true });
-  const bits = accept(onlyOne(topics), name).topicAuthorizedOperations;
-  return Object.values(AclOperationTypes).filter((code) => (bits & (1 << code)) !== 0);
+  return operationsIn(accept(onlyOne(topics), name).topicAuthorizedOperations);
 }
 
 function onlyOne<T>([topic]: readonly T[]): T {

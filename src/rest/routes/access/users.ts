@@ -6,10 +6,10 @@ import { ApiError } from "../../errors.ts";
 import type { ListOptions } from "../../lists.ts";
 import { listOf, listQuery, pageOf } from "../../lists.ts";
 import { clusterRoute } from "../../route.ts";
-import { Name, strict } from "../../schemas.ts";
+import { Name, oneOf, strict } from "../../schemas.ts";
 
 const tag = "Users";
-const Mechanism = Type.Enum(["SCRAM-SHA-256", "SCRAM-SHA-512"], { title: "ScramMechanism" });
+const Mechanism = oneOf(["SCRAM-SHA-256", "SCRAM-SHA-512"], { title: "ScramMechanism" });
 const Password = Type.String({ minLength: 1, maxLength: 1_024, writeOnly: true });
 const Iterations = Type.Integer({ minimum: 4_096, maximum: 16_384, description: "Default: 4096." });
 

@@ -17,7 +17,7 @@ import {
   planFor,
   shiftTarget,
 } from "../topics/offset-targets.ts";
-import { describeExisting, partitionsOf } from "../topics/one-topic.ts";
+import { checkDistinct, describeExisting, partitionsOf } from "../topics/current-topics.ts";
 import { describeGroup } from "./one-group.ts";
 
 const TOPICS_MAX = 10_000;
@@ -117,6 +117,7 @@ const resetOffsets = clusterRoute(
     const offsets = body.offsets.map(({ topic_name: topic, partition_id: partition, offset }) => {
       return { topic, partition, offset };
     });
+    checkDistinct(offsets);
     // Otherwise a wrong name would leave the reset half done.
     await chosen(
       admin,

@@ -9,7 +9,7 @@ import { Notices, noticesOf, Visibility } from "../../catalog/notices.ts";
 import type { ListOptions } from "../../lists.ts";
 import { listFields, listQuery, pageOf } from "../../lists.ts";
 import { clusterRoute } from "../../route.ts";
-import { nullable, TopicName } from "../../schemas.ts";
+import { nullable, oneOf, TopicName } from "../../schemas.ts";
 
 const TOPICS_SHOWN = 10;
 
@@ -72,7 +72,7 @@ export const groupSummaryRoutes = [
       query: {
         ...listQuery(list),
         show: Type.Optional(
-          Type.Enum(["stable", "rebalancing", "empty", "lagging", "all"], { default: "all" }),
+          oneOf(["stable", "rebalancing", "empty", "lagging", "all"], { default: "all" }),
         ),
         topic_name: Type.Optional(
           Type.With(TopicName, { description: "Only this topic's groups, and their lag in it." }),

@@ -2,6 +2,7 @@
 
 import type {
   ClusterHistory,
+  DescribedCluster,
   HistoryQuery,
   KafkaAdmin,
 } from "../../../../clients/node/src/index.ts";
@@ -52,7 +53,10 @@ export async function askCurves(
 
 /** Returns the nodes that are down or didn't answer. Rebalances that they recorded are missing. */
 export async function missingNodes(admin: KafkaAdmin, { silent }: History): Promise<number[]> {
-  const { brokers } = await admin.withTimeout(NODE_TIMEOUT_MS).describeBrokers();
+  return downOrSilent(await admin.withTimeout(NODE_TIMEOUT_MS).describeBrokers(), silent);
+}
+
+export function downOrSilent({ brokers }: DescribedCluster, silent: readonly number[]): number[] {
   const down = brokers.filter(({ isFenced }) => isFenced).map(({ nodeId }) => nodeId);
   return [...new Set([...down, ...silent])].sort((a, b) => a - b);
 }

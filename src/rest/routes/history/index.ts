@@ -2,8 +2,8 @@
 
 import type { Route } from "../../route.ts";
 import { changeRoutes } from "./changes.ts";
+import { watchChanges } from "./events.ts";
 import { momentRoutes } from "./moments.ts";
-import { watchChanges } from "./notices.ts";
 import { getOverview } from "./overview.ts";
 import { explainGroup } from "./rebalances.ts";
 import { getSeries } from "./series.ts";

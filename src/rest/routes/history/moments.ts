@@ -16,7 +16,7 @@ import { groupAt, nodesAt, partitionsAt, settingsAt } from "../../../reports/pas
 import { sampleAt, spanFor } from "../../../reports/series.ts";
 import type { Caller } from "../../caller.ts";
 import { Catalog } from "../../catalog/catalog.ts";
-import { isDenial } from "../../catalog/facts.ts";
+import { isDenial } from "../../errors.ts";
 import { clusterRoute } from "../../route.ts";
 import { Long, Name, nullable, oneOf, TopicName } from "../../schemas.ts";
 import type { History } from "./ask-history.ts";

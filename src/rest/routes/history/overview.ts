@@ -4,6 +4,7 @@
 import Type from "typebox";
 import type { Static } from "typebox";
 import { AclOperationTypes } from "../../../../clients/node/src/index.ts";
+import { bootstrapAddress } from "../../../../protocol/src/base/bootstrap-address.ts";
 import { monotonicMs, pause, wallMs } from "../../../../protocol/src/base/timers.ts";
 import type { HealthOptions, ShortTopic } from "../../../reports/health.ts";
 import { checkClusterHealth, shortTopics } from "../../../reports/health.ts";
@@ -13,7 +14,7 @@ import { asSentence } from "../../../reports/text.ts";
 import { verdictOf } from "../../../reports/verdict.ts";
 import type { Caller } from "../../caller.ts";
 import { Catalog } from "../../catalog/catalog.ts";
-import { apiErrorOf } from "../../errors.ts";
+import { failureOf } from "../../errors.ts";
 import { clusterRoute } from "../../route.ts";
 import { Long, nullable, oneOf } from "../../schemas.ts";
 import { askCurves, NODE_TIMEOUT_MS } from "./ask-history.ts";
@@ -166,9 +167,7 @@ class Overviews {
       hidden: [...(mayDescribeCluster ? [] : [denied]), ...hidden],
       may_describe_cluster: mayDescribeCluster,
       has_history: recent !== null,
-      bootstrap_servers: cluster.brokers
-        .map(({ host, port }) => `${host.includes(":") ? `[${host}]` : host}:${port}`)
-        .join(),
+      bootstrap_servers: cluster.brokers.map(bootstrapAddress).join(),
       nodes_count: health.brokers + health.down.length + health.silent.length,
       serving_nodes_count: health.brokers,
       topics_count: own.length,
@@ -209,7 +208,9 @@ class Overviews {
     if (!bySubject.has(group)) {
       bySubject.set(
         group,
-        await askCurves(this.#caller.admin, { group, curves: "hour" }).catch(orNothing),
+        await askCurves(this.#caller.admin, { group, curves: "hour" }).catch(
+          (error: unknown) => void failureOf(error),
+        ),
       );
     }
     return bySubject.get(group);
@@ -235,8 +236,4 @@ class Overviews {
       .catch(() => {});
     return short.topics;
   }
-}
-
-function orNothing(error: unknown): undefined {
-  if (apiErrorOf(error) === undefined) throw error;
 }

@@ -12,7 +12,7 @@ import { kindOf } from "../../../reports/changes.ts";
 import type { Caller } from "../../caller.ts";
 import { Catalog } from "../../catalog/catalog.ts";
 import { ApiError } from "../../errors.ts";
-import { findHistory, NODE_TIMEOUT_MS } from "./ask-history.ts";
+import { downOrSilent, findHistory, NODE_TIMEOUT_MS } from "./ask-history.ts";
 import { RecentChanges } from "./recent-changes.ts";
 
 export const areas = ["topics", "groups", "nodes", "settings"] as const;
@@ -95,8 +95,7 @@ export class Watcher {
     if (this.#brokers !== undefined && brokers !== this.#brokers) this.#nodesChanged();
     this.#brokers = brokers;
     if (monotonicMs() >= this.#noHistoryUntilMs) await this.#readHistory();
-    const down = cluster.brokers.filter(({ isFenced }) => isFenced).map(({ nodeId }) => nodeId);
-    const missingNodes = [...new Set([...down, ...this.#silent])];
+    const missingNodes = downOrSilent(cluster, this.#silent);
     return { cluster, recent: this.#recent, missingNodes, versions: { ...this.#versions } };
   }
 

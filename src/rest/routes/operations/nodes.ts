@@ -15,9 +15,9 @@ import type { ListOptions } from "../../lists.ts";
 import { listFields, listQuery, pageOf } from "../../lists.ts";
 import { clusterRoute } from "../../route.ts";
 import { Natural, nullable, strict, TopicName } from "../../schemas.ts";
+import { currentPartitions } from "../topics/current-topics.ts";
 import type { DirectorySize } from "./directory-sizes.ts";
 import { directoryKey, DirectorySizes } from "./directory-sizes.ts";
-import { currentPartitions } from "./partitions.ts";
 
 const tag = "Nodes";
 /** A node that hangs, or a quorum without a leader, delays the list by at most this. */

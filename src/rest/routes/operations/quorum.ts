@@ -9,7 +9,7 @@ import { ApiError } from "../../errors.ts";
 import type { ListOptions } from "../../lists.ts";
 import { listOf, listQuery, pageOf } from "../../lists.ts";
 import { clusterRoute } from "../../route.ts";
-import { nullable } from "../../schemas.ts";
+import { nullable, oneOf } from "../../schemas.ts";
 
 const tag = "Nodes";
 const Time = nullable(Type.Integer({ description: "Milliseconds since 1970." }));
@@ -18,7 +18,7 @@ const Member = Type.Object(
   {
     node_id: Type.Integer(),
     directory_id: nullable(Type.String()),
-    role: Type.Enum(["leader", "voter", "observer"]),
+    role: oneOf(["leader", "voter", "observer"]),
     addresses: Type.Array(Type.String()),
     is_following: Type.Boolean({ description: "False after 10 seconds without a fetch." }),
     lag: Type.Integer({ description: "Number of log entries behind the leader." }),

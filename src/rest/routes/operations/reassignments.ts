@@ -19,7 +19,7 @@ import type { ListOptions } from "../../lists.ts";
 import { listFields, listQuery, pageOf } from "../../lists.ts";
 import { clusterRoute } from "../../route.ts";
 import { Natural, nullable, strict, TopicName } from "../../schemas.ts";
-import { currentPartitions } from "./partitions.ts";
+import { checkDistinct, currentPartitions } from "../topics/current-topics.ts";
 
 const tag = "Reassignments";
 /** The controller accepts at most 10,000 changes in one request. */
@@ -220,11 +220,11 @@ export const reassignmentRoutes = [
     async ({ caller, body }) => {
       const { admin } = caller;
       const wanted = body.data.map(({ topic_name: topic, partition_id: partition, replicas }) => ({
-        ...{ topic, partition, replicas },
+        topic,
+        partition,
+        replicas,
       }));
-      if (new Set(wanted.map(keyOf)).size < wanted.length) {
-        throw new ApiError(400, "body.data names a partition twice");
-      }
+      checkDistinct(wanted);
       const [partitions, { brokers }] = await Promise.all([
         currentPartitions(
           admin,

@@ -13,7 +13,7 @@ import type { ListOptions } from "../../lists.ts";
 import { listFields, listQuery, pageOf } from "../../lists.ts";
 import { clusterRoute } from "../../route.ts";
 import { Long, Name, Natural, nullable, oneOf, strict, TopicName } from "../../schemas.ts";
-import { currentPartitions } from "./partitions.ts";
+import { currentPartitions, describeTopic, partitionsOf } from "../topics/current-topics.ts";
 
 const tag = "Transactions";
 
@@ -249,10 +249,8 @@ export const transactionRoutes = [
         start_offset: start,
       } = body;
       // The client would retry an unknown partition, as if it only lacked a leader.
-      if (!(await currentPartitions(admin, [topic])).some((each) => each.partition === partition)) {
-        throw new ApiError(404, `topic "${topic}" has no partition ${partition}`, 40403);
-      }
-      const { producers, error } = (await admin.describeProducers([{ topic, partition }]))[0]!;
+      const partitions = partitionsOf(await describeTopic(admin, topic), [partition]);
+      const { producers, error } = (await admin.describeProducers(partitions))[0]!;
       if (error !== null) throw error;
       const found = findOpenTransaction(producers, { start, producerId });
       if (found === undefined) {

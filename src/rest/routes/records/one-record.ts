@@ -1,13 +1,11 @@
 // Routes for one record: the whole record, and the stored bytes of its key or value.
 
-import Type from "typebox";
 import type { ReadBatch } from "../../../../clients/node/src/index.ts";
 import { prepareRecord } from "../../../records/decoder.ts";
 import { ApiError } from "../../errors.ts";
 import type { ClusterRequest } from "../../route.ts";
 import { clusterRoute, StreamedResponse } from "../../route.ts";
-import { Long, Natural } from "../../schemas.ts";
-import { reporting } from "./failures.ts";
+import { Long, Natural, oneOf } from "../../schemas.ts";
 import { attachment, startReading } from "./reading.ts";
 import type { FormatQuery } from "./schemas.ts";
 import { count, formatQuery, KafkaRecord, topicParams } from "./schemas.ts";
@@ -20,7 +18,7 @@ const params = { ...topicParams, partition_id: Natural, offset: Long };
 
 type Place = { topic_name: string; partition_id: number; offset: number };
 
-const findRecord = reporting(async (request: ClusterRequest<Place, FormatQuery>) => {
+async function findRecord(request: ClusterRequest<Place, FormatQuery>) {
   const { topic_name: topic, partition_id: partition, offset } = request.params;
   const query = { ...request.query, partition: [partition] };
   const { log, decoders } = await startReading({ ...request, query });
@@ -42,7 +40,7 @@ const findRecord = reporting(async (request: ClusterRequest<Place, FormatQuery>)
         ? "it was compacted away, or it's a transaction marker"
         : "the partition ends before it";
   throw new ApiError(404, `${topic}-${partition} has no record at offset ${offset}: ${reason}`);
-});
+}
 
 const getRecord = clusterRoute(
   {
@@ -73,7 +71,7 @@ const downloadRecord = clusterRoute(
     path: `${path}/{part}`,
     tag: "Records",
     summary: "Download the stored bytes of a record's key or value",
-    params: { ...params, part: Type.Enum(["key", "value"]) },
+    params: { ...params, part: oneOf(["key", "value"]) },
     streamedResponse: ["application/octet-stream"],
   },
   async (request) => {

@@ -12,10 +12,10 @@ import { spansOf } from "../../../records/scan/bounds.ts";
 import { cursorOf, positionsIn } from "../../../records/scan/cursor.ts";
 import { Scan } from "../../../records/scan/scan.ts";
 import type { TopicLog } from "../../../records/scan/topic-log.ts";
-import { ApiError } from "../../errors.ts";
+import { ApiError, failureOf } from "../../errors.ts";
 import { listFields } from "../../lists.ts";
 import { clusterRoute, eventStream, StreamedResponse } from "../../route.ts";
-import { failureOf, reporting } from "./failures.ts";
+import { oneOf } from "../../schemas.ts";
 import type { TopicRequest } from "./reading.ts";
 import { attachment, startReading } from "./reading.ts";
 import type { ScanQuery } from "./schemas.ts";
@@ -77,7 +77,7 @@ async function collect<Item>(scan: Scan<Item>, data: Item[], durationMs: number)
   while (!scan.isDone && monotonicMs() < untilMs) data.push(...(await scan.step()));
 }
 
-const readPage = reporting(async (request: TopicRequest<ScanQuery & { limit?: number }>) => {
+async function readPage(request: TopicRequest<ScanQuery & { limit?: number }>) {
   const { scan, ...scanning } = await startScan(request, request.query.limit ?? LIMIT, preview);
   const data: ShownRecord[] = [];
   // A page that passes no offset would make its client ask for the same page forever.
@@ -89,7 +89,7 @@ const readPage = reporting(async (request: TopicRequest<ScanQuery & { limit?: nu
   if (progress.cursor !== null) url.searchParams.set("cursor", progress.cursor);
   const metadata = { self, next: progress.cursor === null ? null : url.href };
   return { kind: "KafkaRecordList" as const, metadata, data, progress };
-});
+}
 
 async function* searchEvents({
   scan,
@@ -109,10 +109,9 @@ async function* searchEvents({
 
 /** A file can't carry a notice, so an export fails visibly instead of leaving records out. */
 async function* exportChunks({ log, scan }: Scanning<string>, heading: string) {
-  const step = reporting(() => scan.step());
   let chunk = heading;
   do {
-    const lines = scan.isDone ? [] : await step();
+    const lines = scan.isDone ? [] : await scan.step();
     if (log.gap !== undefined) throw new ApiError(503, `the export is incomplete. ${log.gap}`);
     for (const line of lines) {
       chunk += line;
@@ -139,7 +138,7 @@ const listRecords = clusterRoute(
       { title: "KafkaRecordList" },
     ),
   },
-  async (request) => await readPage(request),
+  readPage,
 );
 
 const searchRecords = clusterRoute(
@@ -153,7 +152,7 @@ const searchRecords = clusterRoute(
     streamedResponse: ["text/event-stream"],
   },
   async (request) => {
-    const scanning = await reporting(startScan)(request, request.query.limit ?? LIMIT, preview);
+    const scanning = await startScan(request, request.query.limit ?? LIMIT, preview);
     return eventStream(searchEvents(scanning));
   },
 );
@@ -169,7 +168,7 @@ const exportRecords = clusterRoute(
     query: {
       ...scanQuery,
       limit: count(1, Number.MAX_SAFE_INTEGER, "Default: all."),
-      format: Type.Optional(Type.Enum(["jsonl", "csv"], { description: "Default: jsonl." })),
+      format: Type.Optional(oneOf(["jsonl", "csv"], { description: "Default: jsonl." })),
     },
     streamedResponse: Object.values(exportTypes),
   },
@@ -179,7 +178,7 @@ const exportRecords = clusterRoute(
     const jsonLine: ItemOf<string> = (record, partition) =>
       `${toJsonLine({ ...record, topic, partition, timestampMs: record.timestamp })}\n`;
     const [lineOf, heading] = format === "csv" ? [toCsvLine, CSV_HEADING] : [jsonLine, ""];
-    const scanning = await reporting(startScan)(request, limit, lineOf);
+    const scanning = await startScan(request, limit, lineOf);
     const headers = attachment(`${topic}.${format}`, `${exportTypes[format]}; charset=utf-8`);
     return new StreamedResponse(headers, exportChunks(scanning, heading));
   },

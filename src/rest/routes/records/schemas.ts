@@ -4,7 +4,7 @@ import Type from "typebox";
 import type { Static, TObject } from "typebox";
 import { formats } from "../../../records/decoder.ts";
 import { ErrorBody } from "../../errors.ts";
-import { Long, Natural, nullable, TopicName } from "../../schemas.ts";
+import { Long, Natural, nullable, oneOf, TopicName } from "../../schemas.ts";
 
 const optional = Type.Optional;
 const long = (description: string) => optional(Type.With(Long, { description }));
@@ -15,8 +15,8 @@ export const count = (minimum: number, maximum: number, description: string) =>
 export const topicParams = { topic_name: TopicName };
 
 export const formatQuery = {
-  key_format: optional(Type.Enum(formats, { description: "Default: auto." })),
-  value_format: optional(Type.Enum(formats, { description: "Default: auto." })),
+  key_format: optional(oneOf(formats, { description: "Default: auto." })),
+  value_format: optional(oneOf(formats, { description: "Default: auto." })),
 };
 
 export const selectionQuery = {
@@ -24,7 +24,7 @@ export const selectionQuery = {
   filter: optional(Type.String({ description: 'For example `value.total > 100 and key == "a"`.' })),
   ...formatQuery,
   isolation: optional(
-    Type.Enum(["read_uncommitted", "read_committed"], {
+    oneOf(["read_uncommitted", "read_committed"], {
       description: "Default: read_uncommitted.",
     }),
   ),
@@ -33,7 +33,7 @@ export const selectionQuery = {
 
 export const scanQuery = {
   order: optional(
-    Type.Enum(["oldest", "newest"], {
+    oneOf(["oldest", "newest"], {
       description:
         "The end to start at. `newest` with a `limit` gives the last N. Default: oldest.",
     }),
@@ -51,7 +51,7 @@ export type ScanQuery = Static<TObject<typeof scanQuery>>;
 
 export const RecordContent = Type.Object(
   {
-    format: Type.Enum(["json", "text", "hex", "base64", "avro", "protobuf", "json-schema"]),
+    format: oneOf(["json", "text", "hex", "base64", "avro", "protobuf", "json-schema"]),
     text: Type.String({
       description: "JSON text if a schema was used. Numbers keep their digits.",
     }),

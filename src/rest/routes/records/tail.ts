@@ -5,8 +5,8 @@ import { monotonicMs, pause } from "../../../../protocol/src/base/timers.ts";
 import type { Polled } from "../../../records/scan/tail.ts";
 import { Tail } from "../../../records/scan/tail.ts";
 import type { TopicLog } from "../../../records/scan/topic-log.ts";
+import { failureOf } from "../../errors.ts";
 import { clusterRoute, eventStream } from "../../route.ts";
-import { failureOf, reporting } from "./failures.ts";
 import type { TopicRequest } from "./reading.ts";
 import { startReading } from "./reading.ts";
 import type { SelectionQuery } from "./schemas.ts";
@@ -20,7 +20,7 @@ const KEEP_ALIVE_MS = 10_000;
 
 type TailQuery = SelectionQuery & { readonly limit?: number; readonly last?: number };
 
-const startTail = reporting(async (request: TopicRequest<TailQuery>) => {
+async function startTail(request: TopicRequest<TailQuery>) {
   const { limit = 200, last = 0, cursor } = request.query;
   const { log, decoders, filter } = await startReading(request, "tails");
   const tail = new Tail(log, {
@@ -28,7 +28,7 @@ const startTail = reporting(async (request: TopicRequest<TailQuery>) => {
     itemOf: (record, partition) => shownRecord(record, partition, decoders, PREVIEW),
   });
   return eventStream(tailEvents(log, tail, await tail.poll()));
-});
+}
 
 /** Polls only when the previous event was taken, so a slow reader's events skip more. */
 async function* tailEvents(
@@ -71,5 +71,5 @@ export const tailRecords = clusterRoute(
     response: TailEvent,
     streamedResponse: ["text/event-stream"],
   },
-  async (request) => await startTail(request),
+  startTail,
 );

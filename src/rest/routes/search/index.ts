@@ -2,17 +2,19 @@
 
 import Type from "typebox";
 import type { Static } from "typebox";
+import { bootstrapAddress } from "../../../../protocol/src/base/bootstrap-address.ts";
 import { counted } from "../../../reports/text.ts";
 import { Catalog } from "../../catalog/catalog.ts";
 import { Notices, noticesOf, Visibility } from "../../catalog/notices.ts";
 import type { Route } from "../../route.ts";
 import { clusterRoute } from "../../route.ts";
+import { oneOf } from "../../schemas.ts";
 
 const LIMIT = 8;
 
 const SearchResult = Type.Object(
   {
-    type: Type.Enum(["topic", "group", "node", "user", "transaction"]),
+    type: oneOf(["topic", "group", "node", "user", "transaction"]),
     name: Type.String({ description: "For a node, its id." }),
     detail: Type.String({ description: "A few words about it, such as a group's state." }),
   },
@@ -60,7 +62,7 @@ export const searchRoutes: readonly Route[] = [
         visibility.noticesOf("topics"),
         visibility.noticesOf("groups"),
       ]);
-      const nodes = new Map(brokers.map((each) => [`${each.nodeId}`, `${each.host}:${each.port}`]));
+      const nodes = new Map(brokers.map((each) => [`${each.nodeId}`, bootstrapAddress(each)]));
       const matches = [
         find(q, "topic", topics.values, ({ partitions }) =>
           counted(partitions.length, "partition"),

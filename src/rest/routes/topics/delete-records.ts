@@ -6,7 +6,7 @@ import { Catalog } from "../../catalog/catalog.ts";
 import { clusterRoute } from "../../route.ts";
 import { Long, Natural, strict, TopicName } from "../../schemas.ts";
 import { Adjusted, fixedTargets, PartitionIds, PARTITIONS_MAX, planFor } from "./offset-targets.ts";
-import { describeTopic, partitionsOf } from "./one-topic.ts";
+import { checkDistinct, describeTopic, partitionsOf } from "./current-topics.ts";
 
 const PlannedDeletion = Type.Object(
   {
@@ -67,10 +67,14 @@ const deleteRecords = clusterRoute(
     ),
   },
   async ({ caller, params: { topic_name: topic }, body }) => {
-    const offsets = new Map(body.offsets.map((each) => [each.partition_id, each.offset]));
-    const partitions = partitionsOf(await describeTopic(caller.admin, topic), [
-      ...offsets.keys(),
-    ]).map(({ partition }) => ({ partition, offset: offsets.get(partition)! }));
+    const partitions = body.offsets.map(({ partition_id: partition, offset }) => ({
+      partition,
+      offset,
+    }));
+    const numbers = partitions.map(({ partition }) => partition);
+    checkDistinct(numbers.map((partition) => ({ topic, partition })));
+    // Otherwise a wrong number would leave the deletion half done.
+    partitionsOf(await describeTopic(caller.admin, topic), numbers);
     await caller.admin
       .deleteTopicRecords({ topic, partitions })
       .finally(() => caller.state(Catalog).topicChanged(topic));

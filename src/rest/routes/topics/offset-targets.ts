@@ -5,7 +5,7 @@ import type { Static } from "typebox";
 import type { PlannedOffset } from "../../../reports/reset-plan.ts";
 import { PlanError, planReset } from "../../../reports/reset-plan.ts";
 import { ApiError } from "../../errors.ts";
-import { Long, Natural, nullable, strict } from "../../schemas.ts";
+import { Long, Natural, nullable, oneOf, strict } from "../../schemas.ts";
 
 export const PARTITIONS_MAX = 50_000;
 
@@ -16,7 +16,7 @@ export const PartitionIds = Type.Array(Natural, {
 });
 
 export const fixedTargets = [
-  Type.Enum(["earliest", "latest"]),
+  oneOf(["earliest", "latest"]),
   strict({ offset: Long }),
   strict({ timestamp_ms: Long }),
 ] as const;
@@ -26,7 +26,7 @@ export const shiftTarget = strict({
 type Target = Static<(typeof fixedTargets)[number] | typeof shiftTarget>;
 
 export const Adjusted = nullable(
-  Type.Enum(["before_start", "after_end", "no_later_record"], {
+  oneOf(["before_start", "after_end", "no_later_record"], {
     description: "Reason why the offset is the start or the end of the log instead of the target.",
   }),
 );

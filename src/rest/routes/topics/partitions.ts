@@ -7,7 +7,7 @@ import type { ListOptions } from "../../lists.ts";
 import { listFields, listQuery, pageOf } from "../../lists.ts";
 import { clusterRoute } from "../../route.ts";
 import { nullable, TopicName } from "../../schemas.ts";
-import { describeTopic, figuresOf } from "./one-topic.ts";
+import { describeTopic, figuresOf } from "./current-topics.ts";
 
 const nodeIds = (description: string) => Type.Array(Type.Integer(), { description });
 

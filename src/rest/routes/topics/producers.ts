@@ -3,13 +3,13 @@
 import Type from "typebox";
 import type { Static } from "typebox";
 import type { PartitionProducers } from "../../../../clients/node/src/index.ts";
-import { isDenial } from "../../catalog/facts.ts";
 import { Notices, noticesOf } from "../../catalog/notices.ts";
+import { isDenial } from "../../errors.ts";
 import type { ListOptions } from "../../lists.ts";
 import { listFields, listQuery, pageOf } from "../../lists.ts";
 import { clusterRoute } from "../../route.ts";
 import { nullable, TopicName } from "../../schemas.ts";
-import { describeTopic, partitionsOf } from "./one-topic.ts";
+import { describeTopic, partitionsOf } from "./current-topics.ts";
 
 const TopicProducer = Type.Object(
   {

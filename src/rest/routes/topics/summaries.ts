@@ -9,8 +9,8 @@ import type { TopicOffsets, TopicSizes } from "../../catalog/topic-facts.ts";
 import type { ListOptions } from "../../lists.ts";
 import { listFields, listQuery, pageOf } from "../../lists.ts";
 import { clusterRoute } from "../../route.ts";
-import { nullable, TopicName } from "../../schemas.ts";
-import { describeTopic, figuresOf } from "./one-topic.ts";
+import { nullable, oneOf, TopicName } from "../../schemas.ts";
+import { describeTopic, figuresOf } from "./current-topics.ts";
 
 const figure = (description: string) => nullable(Type.Integer({ description }));
 const counts = {
@@ -70,7 +70,7 @@ const listTopicSummaries = clusterRoute(
     query: {
       ...listQuery(list),
       show: Type.Optional(
-        Type.Enum(["regular", "internal", "unhealthy", "all"], { default: "regular" }),
+        oneOf(["regular", "internal", "unhealthy", "all"], { default: "regular" }),
       ),
     },
     response: Type.Object(

@@ -22,7 +22,7 @@ export const ConfigChanges = Type.Array(
   strict({
     name: Name,
     value: ConfigValue,
-    operation: Type.Optional(nullable(oneOf(["SET", "DELETE"], "Default: SET."))),
+    operation: Type.Optional(nullable(oneOf(["SET", "DELETE"], { description: "Default: SET." }))),
   }),
   { maxItems: 1_000 },
 );

@@ -12,10 +12,11 @@ import { listOf, listQuery } from "../../lists.ts";
 import type { ClusterRequest } from "../../route.ts";
 import { clusterRoute } from "../../route.ts";
 import { Natural, TopicName } from "../../schemas.ts";
+import { describeTopic } from "../topics/current-topics.ts";
 import { findBroker } from "./clusters.ts";
 import type { Scope } from "./resources.ts";
 import { found, headOf, Link, listed, resource } from "./resources.ts";
-import { allTopics, findTopic } from "./topics.ts";
+import { allTopics } from "./topics.ts";
 
 export const partitionFields = { topic_name: Type.String(), partition_id: Type.Integer() };
 export const partitionParams = { topic_name: TopicName, partition_id: Natural };
@@ -64,7 +65,7 @@ async function findPartition({
   params,
 }: ClusterRequest<{ topic_name: string; partition_id: number }>): Promise<Partition> {
   const { topic_name: name, partition_id: id } = params;
-  const partition = partitionsOf(await findTopic(caller, name)).find(
+  const partition = partitionsOf(await describeTopic(caller.admin, name)).find(
     (each) => each.partition === id,
   );
   return found(partition, `topic "${name}" has no partition ${id}`, 40403);
@@ -152,7 +153,9 @@ export const partitionRoutes = [
       response: listOf("KafkaPartitionList", KafkaPartition),
     },
     async (request) => {
-      const partitions = partitionsOf(await findTopic(request.caller, request.params.topic_name));
+      const partitions = partitionsOf(
+        await describeTopic(request.caller.admin, request.params.topic_name),
+      );
       const item = (partition: Partition) => partitionOf(request, partition);
       return listed(request, "KafkaPartitionList", partitions, { ...partitionList, item });
     },
@@ -230,7 +233,10 @@ export const partitionRoutes = [
       params: { topic_name: TopicName },
     },
     async (request) =>
-      reassignmentList(request, (await findTopic(request.caller, request.params.topic_name)).name),
+      reassignmentList(
+        request,
+        (await describeTopic(request.caller.admin, request.params.topic_name)).name,
+      ),
   ),
   clusterRoute(
     {

@@ -10,10 +10,11 @@ import type { ListOptions } from "../../lists.ts";
 import { listOf, listQuery } from "../../lists.ts";
 import { clusterRoute } from "../../route.ts";
 import { Name, Natural, strict, TopicName } from "../../schemas.ts";
+import { describeTopic } from "../topics/current-topics.ts";
 import { operationName } from "./acls.ts";
 import { ConfigValue, configText } from "./config-changes.ts";
 import type { Scope } from "./resources.ts";
-import { found, headOf, Link, listed, resource } from "./resources.ts";
+import { headOf, Link, listed, resource } from "./resources.ts";
 
 /** Kafka's controller accepts at most this many partitions in one request. */
 const NEW_PARTITIONS_MAX = 10_000;
@@ -69,12 +70,6 @@ type Topic = {
 
 export async function allTopics(caller: Caller): Promise<readonly DescribedTopic[]> {
   return [...(await caller.state(Catalog).topics.all()).values.values()];
-}
-
-export async function findTopic({ admin }: Caller, name: string): Promise<DescribedTopic> {
-  const [topic] = await admin.describeTopics([name]);
-  if (topic?.error) throw topic.error;
-  return found(topic, `topic "${name}" doesn't exist`, 40403);
 }
 
 function outlineOf({ name, isInternal, partitions }: DescribedTopic): Topic {
@@ -206,7 +201,7 @@ export const topicRoutes = [
     },
     async (request) => {
       const { caller, params, query } = request;
-      const topic = outlineOf(await findTopic(caller, params.topic_name));
+      const topic = outlineOf(await describeTopic(caller.admin, params.topic_name));
       if (query.include_authorized_operations !== true) return topicOf(request, topic);
       return topicOf(request, topic, await caller.admin.describeTopicOperations(topic.name));
     },
@@ -222,7 +217,7 @@ export const topicRoutes = [
     },
     async (request) => {
       const { caller, params, body } = request;
-      const topic = outlineOf(await findTopic(caller, params.topic_name));
+      const topic = outlineOf(await describeTopic(caller.admin, params.topic_name));
       const count = body.partitions_count;
       await caller.admin.createPartitions({ topicPartitions: [{ topic: topic.name, count }] });
       caller.state(Catalog).topicChanged(topic.name);

@@ -7,7 +7,7 @@ import { wallMs } from "../../../../../protocol/src/base/timers.ts";
 import { compact, fieldOf } from "../../../../records/json-text.ts";
 import type { Cluster } from "../../../cluster.ts";
 import { ApiError } from "../../../errors.ts";
-import { encodeWithSchema } from "../../records/registry.ts";
+import { registryOf } from "../../records/registry.ts";
 import { Name, Natural, nullable, oneOf, strict } from "../../../schemas.ts";
 
 const optional = <T extends Type.TSchema>(schema: T) => Type.Optional(nullable(schema));
@@ -102,7 +102,8 @@ async function withSchema(
     subject_name_strategy: strategy,
   } = given;
   if (data === null) return { bytes: null };
-  if (cluster.schemaRegistryUrl === null) {
+  const registry = registryOf(cluster);
+  if (registry === null) {
     throw new ApiError(
       400,
       `${field}.type must be BINARY, JSON or STRING, because no schema registry is configured`,
@@ -123,7 +124,7 @@ async function withSchema(
     subject: subject ?? `${topic}-${field}`,
     version: given.schema_version ?? undefined,
   };
-  const { bytes, type, ...used } = await encodeWithSchema(cluster, choice, textOf());
+  const { bytes, type, ...used } = await registry.encode(choice, textOf());
   if ((given.type ?? type) !== type) {
     throw new ApiError(400, `${field}.type is ${given.type}, but schema ${used.id} is ${type}`);
   }

@@ -1,8 +1,7 @@
 // Sends a stream of JSON objects to Kafka, many at a time, and reports their results in order.
 
 import { elementsOf } from "../../../../records/json-elements.ts";
-import { ApiError } from "../../../errors.ts";
-import { failureOf } from "../../records/failures.ts";
+import { ApiError, failureOf } from "../../../errors.ts";
 import type { Backlog } from "./backlog.ts";
 import type { Upload } from "./upload.ts";
 import { emptyBody } from "./upload.ts";

@@ -3,12 +3,11 @@
 import Type from "typebox";
 import type { Static } from "typebox";
 import { fieldOf, partsOf } from "../../../../records/json-text.ts";
-import { ApiError, ErrorBody } from "../../../errors.ts";
+import { ApiError, ErrorBody, failureOf } from "../../../errors.ts";
 import type { ClusterRequest } from "../../../route.ts";
 import { clusterRoute, StreamedResponse } from "../../../route.ts";
 import { strict, TopicName } from "../../../schemas.ts";
 import { validate } from "../../../validation.ts";
-import { failureOf } from "../../records/failures.ts";
 import { Backlog } from "./backlog.ts";
 import { outgoingOf, ProduceRequest, recordFields, WrittenData } from "./messages.ts";
 import { Pipeline } from "./pipeline.ts";

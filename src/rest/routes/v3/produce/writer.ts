@@ -8,7 +8,7 @@ import type {
 import type { Caller } from "../../../caller.ts";
 import { Catalog } from "../../../catalog/catalog.ts";
 import type { ApiError } from "../../../errors.ts";
-import { failureOf } from "../../records/failures.ts";
+import { failureOf } from "../../../errors.ts";
 
 /** Holds the largest request, even while the topic is being looked up. */
 const BUFFER_BYTES = 48 * 1024 * 1024;

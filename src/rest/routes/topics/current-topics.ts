@@ -1,6 +1,7 @@
-// Asks the cluster for the current state of one topic.
+// Asks the cluster for the current state of named topics. A change must not rest on a cached state.
 
 import type {
+  DescribedPartition,
   DescribedTopic,
   KafkaAdmin,
   TopicPartition,
@@ -27,6 +28,29 @@ export async function describeExisting(
     if (error !== null) throw error;
   }
   return topics;
+}
+
+/** Without `names`, returns the partitions of all topics that the caller may see. */
+export async function currentPartitions(
+  admin: KafkaAdmin,
+  names?: readonly string[],
+): Promise<(TopicPartition & DescribedPartition)[]> {
+  const topics = await (names === undefined
+    ? admin.describeTopics()
+    : describeExisting(admin, names));
+  return topics.flatMap(({ name: topic, partitions }) =>
+    partitions.map((each) => ({ topic, ...each })),
+  );
+}
+
+/** Rejects a request that has two instructions for one partition, since either could be meant. */
+export function checkDistinct(partitions: readonly TopicPartition[]): void {
+  const seen = new Set<string>();
+  for (const { topic, partition } of partitions) {
+    const name = `${topic}-${partition}`;
+    if (seen.has(name)) throw new ApiError(400, `the request names partition ${name} twice`);
+    seen.add(name);
+  }
 }
 
 /** Returns the partitions with these numbers. Default: all. */

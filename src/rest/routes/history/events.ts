@@ -3,7 +3,7 @@
 import Type from "typebox";
 import type { Static } from "typebox";
 import { monotonicMs, pause, wallMs } from "../../../../protocol/src/base/timers.ts";
-import { apiErrorOf } from "../../errors.ts";
+import { failureOf } from "../../errors.ts";
 import { clusterRoute, eventStream } from "../../route.ts";
 import { Long, oneOf } from "../../schemas.ts";
 import type { Watched } from "./watcher.ts";
@@ -68,7 +68,6 @@ async function versionsOf(watcher: Watcher): Promise<Watched["versions"] | undef
   try {
     return (await watcher.poll()).versions;
   } catch (error) {
-    if (apiErrorOf(error) === undefined) throw error;
-    return undefined;
+    return void failureOf(error);
   }
 }
