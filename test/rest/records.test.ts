@@ -123,11 +123,11 @@ describe("a page of records", () => {
   it("keeps to from_offset when a shorter partition grows between two pages", async () => {
     const toPartition = (partition: number, count: number) =>
       upTo(count).map((n) => ({ partition, value: `${partition}:${n}` }));
-    await create("growing", 2, toPartition(0, 4));
+    await create("uneven", 2, toPartition(0, 4));
     const query = { from_offset: 2, limit: 1 };
-    const { cursor } = (await get("growing", "records", query)).body.progress;
-    await send("growing", toPartition(1, 3));
-    assert.deepEqual(texts(await allPages("growing", { ...query, cursor })), ["0:3", "1:2"]);
+    const { cursor } = (await get("uneven", "records", query)).body.progress;
+    await send("uneven", toPartition(1, 3));
+    assert.deepEqual(texts(await allPages("uneven", { ...query, cursor })), ["0:3", "1:2"]);
   });
 
   it("has the last N records despite transaction markers and aborted records", async () => {
