@@ -22,19 +22,19 @@ export function parseConfigValue(definition: ConfigDefinition, text: string): Ch
   // A UTF-16 code unit takes at most three bytes in UTF-8.
   if (text.length * 3 > VALUE_BYTES_MAX && utf8.encode(text).byteLength > VALUE_BYTES_MAX) {
     const problem = `a value may take ${VALUE_BYTES_MAX} bytes of UTF-8 at most, and this one (${text.length} characters) is longer`;
-    const shown = definition.type === "password" ? "[hidden]" : `${text.slice(0, 20)}...`;
-    return { problem: refusal(definition.name, shown, problem) };
+    return { problem: refusal(definition, `${text.slice(0, 20)}...`, problem) };
   }
   const parsed = parseType(definition, text);
-  if ("problem" in parsed) return { problem: refusal(definition.name, text, parsed.problem) };
+  if ("problem" in parsed) return { problem: refusal(definition, text, parsed.problem) };
   const gap = Array.isArray(parsed.value) ? gapInList(definition, parsed.value) : undefined;
   if (gap !== undefined) return { problem: gap };
   const out = outOfBounds(definition, parsed.value);
   if (out === undefined) return parsed;
-  return { problem: refusal(definition.name, out.shown, out.problem) };
+  return { problem: refusal(definition, out.shown, out.problem) };
 }
 
-function refusal(name: string, shown: string, problem: string): string {
+function refusal({ name, type }: ConfigDefinition, value: string, problem: string): string {
+  const shown = type === "password" ? "[hidden]" : value;
   return `Invalid value ${shown} for configuration ${name}: ${problem}`;
 }
 

@@ -86,6 +86,14 @@ describe("the REST API of a node", () => {
     assert.equal(loginsOf(["SASL_SSL"], https), "password SASL_SSL, both true");
   });
 
+  it("doesn't quote an invalid URL, which may include a password", () => {
+    const problem =
+      "Invalid value [hidden] for configuration gofka.http.connect.url: String must be a URL such as http://connect:8083";
+    assert.deepEqual(resolveBrokerSettings({ "gofka.http.connect.url": "htp://ann:secret@a" }), {
+      problems: [problem],
+    });
+  });
+
   it("rejects settings that name an unusable listener", () => {
     const wrong = { "gofka.http.login.listeners": "NONE", "gofka.http.tls.listener": "PLAINTEXT" };
     assert.deepEqual(resolveBrokerSettings({ "gofka.http.port": "0", ...wrong }), {
