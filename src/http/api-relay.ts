@@ -61,6 +61,9 @@ export class ApiRelay {
 
   handle(request: IncomingMessage, response: ServerResponse): void {
     const { socket } = request;
+    const { remoteAddress, localAddress = "", localPort = 0 } = socket;
+    // A connection that has been reset has no address, so an ACL that denies its host would miss it.
+    if (remoteAddress === undefined) return void socket.destroy();
     const tls = tlsOf(socket);
     if (this.#options.settings.needsCertificate && tls?.certificate === undefined) {
       return refuse(response, 403, "this node requires a client certificate as well as a login");
@@ -70,7 +73,6 @@ export class ApiRelay {
       return refuse(response, 503, `the API already serves ${USERS_MAX} clients; try again later`);
     }
     const { port1, port2: port } = new MessageChannel();
-    const { remoteAddress, localAddress = "", localPort = 0 } = socket;
     const relayed = { port, addresses: { remoteAddress, localAddress, localPort }, tls };
     (this.#worker ??= this.#start()).postMessage(relayed satisfies RelayedRequest, [port]);
     const stream = new PortStream(port1);

@@ -18,7 +18,6 @@ function socketOf({ port, addresses, tls }: RelayedRequest): PortStream {
   const secured = tls && {
     encrypted: true,
     authorized: raw !== undefined,
-    getPeerCertificate: () => ({ raw }),
     getPeerX509Certificate: () => raw && { raw },
   };
   return Object.assign(new PortStream(port), addresses, secured);

@@ -96,6 +96,18 @@ describe("the relay to the API thread", () => {
     assert.equal((await get("/v3/x")).status, 200);
   });
 
+  it("drops a request whose address is lost, since ACLs couldn't deny its host", async (t) => {
+    const { server, workers } = await serve(t);
+    const accepted = once(server, "connection") as Promise<[Socket]>;
+    const socket = connect((server.address() as AddressInfo).port, "127.0.0.1");
+    const [[own]] = await Promise.all([accepted, once(socket, "connect")]);
+    socket.write("DELETE /v3/x HTTP/1.1\r\nhost: localhost\r\n\r\n");
+    socket.resetAndDestroy();
+    await new Promise((resolve) => own.once("close", resolve));
+    await new Promise(setImmediate);
+    assert.equal(workers.length, 0);
+  });
+
   it("explains a URL that is too long, and rejects garbage as Node does", async (t) => {
     const { server, get } = await serve(t);
     const { status, body } = await get(`/v3/${"a".repeat(500_000)}`);
