@@ -19,9 +19,9 @@ EXPOSE 9092 9404 19093
 # SIGTERM shuts the node down gracefully. That takes at most five seconds, unless it has thousands of logs to close.
 STOPSIGNAL SIGTERM
 # Healthy when clients can connect and the node's replicas are in sync. `docker inspect` shows why a check failed.
-# Without gofka.http.port, this only checks that port 9092 accepts connections.
+# Tries HTTP, then HTTPS. Without gofka.http.port, this only checks that port 9092 accepts connections.
 HEALTHCHECK --interval=5s --timeout=5s --start-period=60s --retries=3 \
-  CMD ["node", "-e", "require('http').get('http://127.0.0.1:9404/health/ready', (a) => a.pipe(process.stdout).on('unpipe', () => process.exit(a.statusCode === 200 ? 0 : 1))).on('error', () => require('net').connect(9092, '127.0.0.1').on('connect', () => process.exit(0)).on('error', () => process.exit(1)))"]
+  CMD ["node", "-e", "const url = 'http://127.0.0.1:9404/health/ready'; const ask = (scheme, failed) => require(scheme).get(url.replace('http', scheme), { rejectUnauthorized: false }, (a) => a.pipe(process.stdout).on('unpipe', () => process.exit(a.statusCode === 200 ? 0 : 1))).on('error', failed); ask('http', () => ask('https', () => require('net').connect(9092, '127.0.0.1').on('connect', () => process.exit(0)).on('error', () => process.exit(1))))"]
 ENTRYPOINT ["gofka"]
 # Settings can be passed as environment variables, as with Kafka's images: -e KAFKA_NUM_PARTITIONS=6
 CMD ["start", "/etc/gofka/server.properties", "--env-settings"]

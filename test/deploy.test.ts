@@ -5,6 +5,7 @@ import { spawn, spawnSync } from "node:child_process";
 import { once } from "node:events";
 import { chmodSync, copyFileSync, readFileSync, writeFileSync } from "node:fs";
 import { createServer as createHttpServer } from "node:http";
+import { createServer as createHttpsServer } from "node:https";
 import type { AddressInfo } from "node:net";
 import { createServer } from "node:net";
 import { dirname, join } from "node:path";
@@ -18,6 +19,7 @@ import { parseProperties } from "../protocol/src/properties/server-properties.ts
 import { isOwnName } from "../src/http/server.ts";
 import { Routes } from "../src/http/route.ts";
 import { healthRoutes } from "../src/http/routes/health.ts";
+import { Authority } from "./support/authority.ts";
 import { scratchDirectory } from "./support/scratch.ts";
 
 const read = (name: string): string =>
@@ -98,7 +100,27 @@ function assertAnswers(text: string, { http }: BrokerSettings): void {
   }
 }
 
+/** Serves HTTPS with a certificate that a health check has no reason to trust. */
+async function serveHttps(t: TestContext, status: () => number): Promise<number> {
+  const authority = await Authority.create(scratchDirectory(t));
+  const pem = readFileSync(await authority.sign("node"));
+  const server = createHttpsServer({ key: pem, cert: pem }, (_, answer) => {
+    answer.writeHead(status()).end("why");
+  });
+  t.after(() => server.close());
+  await once(server.listen(0, "127.0.0.1"), "listening");
+  return (server.address() as AddressInfo).port;
+}
+
 describe("deploy/Dockerfile", () => {
+  /** Runs the health check against these ports, and returns its exit code. */
+  async function judge(httpPort: number, port: number): Promise<number> {
+    const [, words] = /^HEALTHCHECK[^[]*(\[.*\])$/m.exec(read("Dockerfile"))!;
+    const [, flag, program] = JSON.parse(words!) as string[];
+    const here = program!.replace("9092", String(port)).replace(":9404", `:${httpPort}`);
+    return (await once(spawn(process.execPath, [flag!, here]), "exit"))[0] as number;
+  }
+
   it("checks health on the node's HTTP port", () => {
     const files = ["container", "node-1", "node-2", "node-3"];
     for (const name of files)
@@ -113,12 +135,6 @@ describe("deploy/Dockerfile", () => {
   });
 
   it("falls back to a connection check if there is no health endpoint", async () => {
-    const [, words] = /^HEALTHCHECK[^[]*(\[.*\])$/m.exec(read("Dockerfile"))!;
-    const [, flag, program] = JSON.parse(words!) as string[];
-    const judge = async (httpPort: number, port: number) => {
-      const here = program!.replace("9404", String(httpPort)).replace("9092", String(port));
-      return (await once(spawn(process.execPath, [flag!, here]), "exit"))[0] as number;
-    };
     let status = 200;
     const health = createHttpServer((_, answer) => answer.writeHead(status).end("why")).listen(0);
     const clients = createServer((socket) => socket.end()).listen(0);
@@ -132,6 +148,14 @@ describe("deploy/Dockerfile", () => {
     assert.equal(await judge(httpPort, port), 0);
     clients.close();
     assert.equal(await judge(httpPort, port), 1);
+  });
+
+  it("checks health over HTTPS if the port serves that", async (t) => {
+    let status = 200;
+    const port = await serveHttps(t, () => status);
+    assert.equal(await judge(port, port), 0);
+    status = 503;
+    assert.equal(await judge(port, port), 1);
   });
 
   it("sets valid NODE_OPTIONS", () => {
@@ -191,6 +215,16 @@ describe("deploy/helm/gofka", () => {
     }
   });
 
+  it("probes and scrapes over HTTPS if the port serves that", { skip: !hasHelm }, () => {
+    const schemesOf = (...own: readonly string[]) => {
+      const words = ["template", "log", chart, "--set", "monitoring.podMonitor=true", ...own];
+      return spawnSync("helm", words, { encoding: "utf8" }).stdout.match(/(?<=scheme: )\w+/g);
+    };
+    const secured = schemesOf("--set", String.raw`settings.gofka\.http\.tls\.listener=SSL`);
+    assert.deepEqual(secured, ["HTTPS", "HTTPS", "HTTPS", "https"]);
+    assert.deepEqual(schemesOf(), ["HTTP", "HTTP", "HTTP"]);
+  });
+
   it("passes helm lint and helm template", { skip: !hasHelm }, () => {
     const all = ["--set", "monitoring.podMonitor=true,monitoring.rules=true"];
     for (const words of [
@@ -244,6 +278,12 @@ describe("deploy/gofka.service", () => {
       );
     },
   );
+
+  it("finishes starting once the node responds over HTTPS", async (t) => {
+    const port = await serveHttps(t, () => 200);
+    const settings = `gofka.http.port=${port}\ngofka.http.tls.listener=SSL\n`;
+    assert.equal(await awaitStart(t, settings, process.pid), 0);
+  });
 
   it("fails if the node has exited, and doesn't wait for a node without HTTP", async (t) => {
     const ended = spawn(process.execPath, ["-e", ""]);

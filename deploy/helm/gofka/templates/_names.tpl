@@ -25,6 +25,10 @@ app.kubernetes.io/instance: {{ .Release.Name }}
 {{ join "," (compact (append $names (get .Values.settings "gofka.http.names"))) }}
 {{- end }}
 
+{{- define "gofka.httpScheme" -}}
+{{ if get .Values.settings "gofka.http.tls.listener" }}https{{ else }}http{{ end }}
+{{- end }}
+
 {{/* Helm prints large numbers in exponent notation, which Gofka rejects. toJson avoids that. */}}
 {{- define "gofka.setting" -}}
 {{ if kindIs "string" . }}{{ . }}{{ else }}{{ toJson . }}{{ end }}

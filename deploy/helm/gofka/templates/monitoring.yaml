@@ -10,6 +10,11 @@ spec:
   podMetricsEndpoints:
     - port: http
       path: /metrics
+      {{- if eq (include "gofka.httpScheme" .) "https" }}
+      scheme: https
+      # Prometheus connects to the pod's IP address, which isn't in the certificate.
+      tlsConfig: { insecureSkipVerify: true }
+      {{- end }}
 {{- end }}
 {{- if .Values.monitoring.rules }}
 ---

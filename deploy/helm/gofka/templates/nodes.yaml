@@ -51,16 +51,16 @@ spec:
             - { name: http, containerPort: 9404 }
           # /health/live responds during startup, however many logs the node has to open.
           startupProbe:
-            httpGet: { path: /health/live, port: http }
+            httpGet: { path: /health/live, port: http, scheme: {{ include "gofka.httpScheme" . | upper }} }
             periodSeconds: 2
             failureThreshold: 60
           livenessProbe:
-            httpGet: { path: /health/live, port: http }
+            httpGet: { path: /health/live, port: http, scheme: {{ include "gofka.httpScheme" . | upper }} }
             periodSeconds: 10
             timeoutSeconds: 12
             failureThreshold: 3
           readinessProbe:
-            httpGet: { path: /health/ready, port: http }
+            httpGet: { path: /health/ready, port: http, scheme: {{ include "gofka.httpScheme" . | upper }} }
             periodSeconds: 5
             timeoutSeconds: 5
             failureThreshold: 3
