@@ -6,6 +6,7 @@ import { deleteGroups } from "../../src/admin/groups.ts";
 import { listOffsets } from "../../src/admin/offsets.ts";
 import { AdminRequests } from "../../src/admin/requests.ts";
 import { createTopics } from "../../src/admin/topics.ts";
+import { describeScramUsers } from "../../src/admin/users.ts";
 import { ClientError } from "../../src/client-error.ts";
 import { ErrorCode } from "../../../../protocol/src/kafka/error-codes.ts";
 import type { FakeBroker } from "../fake-broker.ts";
@@ -38,6 +39,20 @@ describe("the admin client", () => {
       brokers.map((broker) => asked(broker, "ListOffsets")),
       [1, 1],
     );
+  });
+
+  it("lists all SCRAM users with an empty list, which Apache Kafka can deny", async () => {
+    const { stage, brokers, requests } = staged();
+    const lists: unknown[] = [];
+    for (const broker of brokers) {
+      broker.served.set(50, [0, 0]);
+      broker.others.set("DescribeUserScramCredentials", ({ users }: { users: unknown }) => {
+        lists.push(users);
+        return { throttleTimeMs: 0, errorCode: 0, errorMessage: null, results: [] };
+      });
+    }
+    await stage.settled(describeScramUsers(requests));
+    assert.deepEqual(lists, [[]]);
   });
 
   it("retries at the new leader after a leader change", async () => {
