@@ -2,7 +2,7 @@
 // can't send its password to another cluster.
 
 import { usageError } from "../frame/errors.ts";
-import type { Args } from "../frame/given.ts";
+import type { Args, Environment } from "../frame/given.ts";
 import type { Profile } from "./profile.ts";
 import { ProfileFolder } from "./profile-folder.ts";
 
@@ -14,6 +14,13 @@ export function chosenProfiles(args: Args): readonly Profile[] {
 
 export function chosenProfile(args: Args): Profile | undefined {
   return chosenProfiles(args)[0];
+}
+
+/** Returns true if a command without options might not connect to localhost:9092. */
+export function hasPresetCluster(environment: Environment): boolean {
+  const variables = ["GOFKA_PROFILE", "GOFKA_BOOTSTRAP_SERVER", "GOFKA_COMMAND_CONFIG"];
+  const isSet = variables.some((name) => environment[name]);
+  return isSet || new ProfileFolder(environment).current() !== undefined;
 }
 
 function namesFor(args: Args, folder: ProfileFolder): readonly string[] {

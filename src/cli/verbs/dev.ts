@@ -6,6 +6,7 @@ import { createTopics, describeTopics } from "../../../clients/node/src/admin/to
 import { NODES_MAX } from "../cluster/plan.ts";
 import type { DevCluster, DevPlan } from "../cluster/dev-cluster.ts";
 import { startDevCluster } from "../cluster/dev-cluster.ts";
+import { hasPresetCluster } from "../profiles/choice.ts";
 import { Shutdown } from "../signals.ts";
 import { connectWith } from "../frame/connect.ts";
 import type { Args } from "../frame/given.ts";
@@ -72,7 +73,7 @@ For production, use gofka start.`,
     try {
       shutdown.ready();
       await create(topics, running.bootstrapServers, plan.nodes);
-      terminal.write(screen(plan, topics, running));
+      terminal.write(screen(plan, topics, running, args));
       if (running.isNext) say(`port 9092 is in use; using ${running.port} instead`);
       // The cause of a failure has already been logged.
       return (await shutdown.requested) === "failed" ? ExitCode.FAILED : ExitCode.OK;
@@ -159,14 +160,15 @@ async function untilServed(names: readonly string[], server: string): Promise<vo
   }
 }
 
-function screen(plan: DevPlan, topics: readonly WantedTopic[], running: DevCluster): string {
+function screen(plan: DevPlan, topics: readonly WantedTopic[], running: DevCluster, { environment }: Args): string {
   const { bootstrapServers: servers, consoleUrl } = running;
   const { version } = createRequire(import.meta.url)("gofka/package.json") as { version: string };
   const [first] = topics;
   const topic = first?.topic ?? "greetings";
   const where = plan.dataDir === undefined ? "in memory" : `in ${plan.dataDir}`;
   const nodes = plan.nodes === 1 ? "" : ` of ${plan.nodes} nodes`;
-  const at = servers === "localhost:9092" ? "" : ` -b ${servers.split(",")[0]}`;
+  const isDefault = servers === "localhost:9092" && !hasPresetCluster(environment);
+  const at = isDefault ? "" : ` -b ${servers.split(",")[0]}`;
   const listed = topics.map((each) => `  topic ${each.topic}, partitions: ${each.partitions}\n`);
   const link = consoleUrl === null ? "" : `\n  Console: ${consoleUrl}\n`;
   return `Gofka ${version}${nodes} ready at ${servers}, data ${where}

@@ -68,6 +68,12 @@ describe("gofka dev", () => {
     assert.equal((await third.ended()).code, 1);
   });
 
+  it("names its address in the suggested commands if a profile would apply", async (t) => {
+    const node = runGofka(t, ["dev"], { env: { GOFKA_PROFILE: "prod" } });
+    await node.heard(ready);
+    assert.match(node.stdout, /gofka produce greetings -b localhost:\d+\n/);
+  });
+
   it("restarts several nodes from their data directory", async (t) => {
     const port = await freeRange();
     const words = ["dev", "--nodes", "2", "--topic", "kept", "--data-dir"];
