@@ -190,6 +190,12 @@ describe("origins and proxies", () => {
     }
   });
 
+  it("explains a rejected write that a proxy without the Host header causes", async (t) => {
+    const { post } = await serve(t);
+    const { body } = await post("1", { origin: "http://tools.example" });
+    assert.match(body.message, /a proxy must pass on the Host header with its port/);
+  });
+
   it("builds absolute links from the address that the client used", async (t) => {
     const { url } = await serve(t, { basePath: "/kafka" });
     const cases = [

@@ -50,5 +50,7 @@ export function checkSameOrigin(request: IncomingMessage): void {
     site === undefined
       ? origin === undefined || URL.parse(origin)?.host === originOf(request).host
       : site === "same-origin" || site === "none";
-  if (!isOwn) throw new ApiError(403, "a web page of another origin can't write to this API");
+  if (isOwn) return;
+  const advice = site === undefined ? "; a proxy must pass on the Host header with its port" : "";
+  throw new ApiError(403, `a web page of another origin can't write to this API${advice}`);
 }
