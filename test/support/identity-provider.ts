@@ -17,6 +17,7 @@ export class IdentityProvider {
   idClaims = {};
   lifetimeSeconds = 3_600;
   refreshes = 0;
+  lastAccessToken = "";
   /** Each is valid once. */
   readonly refreshTokens = new Set<string>();
   /** The authorization request of each code. */
@@ -81,9 +82,10 @@ export class IdentityProvider {
     this.refreshTokens.add(refresh_token);
     const exp = Date.now() / 1000 + this.lifetimeSeconds;
     const identity = { iss: this.url, aud: CLIENT.id, nonce: asked?.get("nonce") ?? undefined };
+    this.lastAccessToken = this.issuer.token({ exp, ...this.accessClaims });
     return {
       ...{ refresh_token, token_type: "Bearer", expires_in: this.lifetimeSeconds },
-      access_token: this.issuer.token({ exp, ...this.accessClaims }),
+      access_token: this.lastAccessToken,
       id_token: this.issuer.token({ ...identity, ...this.idClaims }),
     };
   }

@@ -18,6 +18,7 @@ export type OpenIdSettings = {
 };
 
 const TIMEOUT_SECONDS = 10;
+const CODE_LENGTH_MAX = 100;
 /** Fraction of a token's lifetime after which it's refreshed. The client logs in again at 0.85. */
 const REFRESH_AFTER = 0.75;
 /** Lifetime of a token whose provider doesn't state one. */
@@ -64,7 +65,9 @@ export class OpenIdClient implements OpenIdProvider {
       return await work(this.#configuration);
     } catch (error) {
       const { error: code, cause } = error as { error?: string; cause?: unknown };
-      const reason = code ?? (cause instanceof Error ? errorText(cause) : undefined);
+      // Any visitor can choose the code, in the address of the callback.
+      const shownCode = code?.slice(0, CODE_LENGTH_MAX).replaceAll(/\s/g, " ");
+      const reason = shownCode ?? (cause instanceof Error ? errorText(cause) : undefined);
       warn(
         `OpenID Connect with ${issuer.href}: ${errorText(error)}${reason ? ` (${reason})` : ""}`,
       );

@@ -2,7 +2,7 @@
 
 import { createSecureContext } from "node:tls";
 import { addressesOf } from "../../../clients/node/src/api/client-settings.ts";
-import { bootstrapAddress } from "../../../protocol/src/base/bootstrap-address.ts";
+import { bootstrapAddress, withoutBrackets } from "../../../protocol/src/base/bootstrap-address.ts";
 import { errorText } from "../../../protocol/src/base/error-text.ts";
 import { isLoopback } from "../../base/loopback.ts";
 import type { Call } from "../frame/call.ts";
@@ -30,7 +30,7 @@ export type ConsolePlan = ServerPlan & {
 export async function planOf(call: Pick<Call, "args" | "terminal">): Promise<ConsolePlan> {
   const { args } = call;
   return {
-    host: (args.text("--host") || "127.0.0.1").replace(/^\[(.*)\]$/, "$1"),
+    host: withoutBrackets(args.text("--host") || "127.0.0.1"),
     port: args.number("--port", { max: PORT_MAX }),
     names: args.all("--allow-host").map(hostNameOf),
     tls: tlsOf(args),
@@ -105,7 +105,7 @@ async function openIdOf({ args, terminal }: Pick<Call, "args" | "terminal">) {
     return undefined;
   }
   const issuer = new URL(text);
-  if (issuer.protocol === "http:" && !isLoopback(issuer.hostname.replace(/^\[|\]$/g, ""))) {
+  if (issuer.protocol === "http:" && !isLoopback(withoutBrackets(issuer.hostname))) {
     throw usageError("--oidc-issuer must start with https://, unless it's on this machine");
   }
   const clientId = args.text("--oidc-client-id");

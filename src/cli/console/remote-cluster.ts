@@ -84,7 +84,9 @@ export class RemoteCluster implements Cluster {
   }
 
   probe(): Promise<void> {
-    this.#probing ??= (this.#isStale ? this.#discover() : ping(this.#settings.options))
+    // A cluster without logins may have been restarted with them since the last probe.
+    const mayHaveChanged = this.#isStale || this.logins.includes("none");
+    this.#probing ??= (mayHaveChanged ? this.#discover() : ping(this.#settings.options))
       .catch((error: unknown) => {
         this.#isStale = true;
         throw error;
@@ -114,8 +116,8 @@ export class RemoteCluster implements Cluster {
     // A listener that requires a client certificate offers visitors nothing.
     const asksAgain = this.ownLogin === "client certificate" && offered.length > 0;
     this.#mechanisms = asksAgain ? await mechanismsOf(this.#visitor).catch(() => []) : offered;
+    if (this.#isStale && this.logins.includes("none")) this.#settings.onOpen();
     this.#isStale = false;
-    if (this.logins.includes("none")) this.#settings.onOpen();
   }
 
   async #logInOwner(): Promise<Login> {

@@ -85,8 +85,9 @@ Press Ctrl-C to stop.
 `;
 }
 
-function warnOfOpenCluster({ host }: ConsolePlan, cluster: ClusterPlan, warn: Say): void {
-  if (isLoopback(host)) return;
+function warnOfOpenCluster(plan: ConsolePlan, cluster: ClusterPlan, warn: Say): void {
+  // Host names and OpenID Connect suggest that a proxy passes on other people's requests.
+  if (isLoopback(plan.host) && plan.names.length === 0 && plan.openId === undefined) return;
   const access = cluster.isReadOnly ? "read all of its data" : "read, change and delete its data";
   warn(`warning: ${cluster.name} has no logins, so anyone who can reach this port can ${access}`);
 }

@@ -160,7 +160,12 @@ async function untilServed(names: readonly string[], server: string): Promise<vo
   }
 }
 
-function screen(plan: DevPlan, topics: readonly WantedTopic[], running: DevCluster, { environment }: Args): string {
+function screen(
+  plan: DevPlan,
+  topics: readonly WantedTopic[],
+  running: DevCluster,
+  { environment }: Args,
+): string {
   const { bootstrapServers: servers, consoleUrl } = running;
   const { version } = createRequire(import.meta.url)("gofka/package.json") as { version: string };
   const [first] = topics;

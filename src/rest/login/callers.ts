@@ -130,9 +130,11 @@ export class Callers {
     // This also applies to pooled credentials. Otherwise a right guess would stand out by passing.
     if (isGuess) this.#guesses.check(source);
     const logIn = () => cluster.logIn(credentials, address);
+    // A token that is sent in a header must not outlive its expiry through a session's refreshes.
+    const identity = JSON.stringify([credentials, "current" in credentials]);
     return this.#pool.get({
       cluster,
-      key: kind === "none" ? source : `${source} ${digestOf(JSON.stringify(credentials))}`,
+      key: kind === "none" ? source : `${source} ${digestOf(identity)}`,
       hasCredentials: kind !== "none",
       logIn: (isFirst) => (isFirst && isGuess ? this.#guesses.count(source, logIn) : logIn()),
     });

@@ -6,6 +6,7 @@ import { join } from "node:path";
 import type { TestContext } from "node:test";
 import { after, describe, it } from "node:test";
 import { Gofka } from "../../../src/library/index.ts";
+import { plainUsers } from "../../http/node-api.ts";
 import { basic, cookiesOf, send } from "../../rest/raw-http.ts";
 import { Authority } from "../../support/authority.ts";
 import { until } from "../../support/kafka-client.ts";
@@ -160,6 +161,24 @@ describe("OpenID Connect", () => {
     provider.refreshTokens.clear();
     await until("the session's end", async () => (await topics(cookie)) === 401);
   });
+
+  it("rejects an expired access token, even while its session is being refreshed", async (t) => {
+    const { url, topics } = await serve(t, `-b ${brokers} ${guarded.withOpenId}`);
+    provider.lifetimeSeconds = 1;
+    t.after(() => (provider.lifetimeSeconds = 3_600));
+    const { cookie } = await signIn(url);
+    const first = bearer(provider.lastAccessToken);
+    provider.lifetimeSeconds = 3_600;
+    assert.deepEqual(await topics(cookie), []);
+    await until("the token's expiry", async () => (await topics(first)) === 401);
+    assert.deepEqual(await topics(cookie), []);
+  });
+
+  it("logs a visitor's error text on one short line", async (t) => {
+    const { url, said } = await serve(t, `-b ${brokers} ${guarded.withOpenId}`);
+    await signIn(url, "", (callback) => `${callback}&error=a%0A${"b".repeat(5_000)}`);
+    assert.match(said.at(-1)!, /^gofka: OpenID Connect .{1,300}$/);
+  });
 });
 
 describe("serving", () => {
@@ -181,6 +200,30 @@ describe("serving", () => {
     assert.deepEqual([(await clusters())[0].logins, await topics()], [["none"], []]);
     const deleted = await send(`${url}/v3/clusters/late/topics/a`, { method: "DELETE" });
     assert.match(deleted.body.message, /read-only/);
+  });
+
+  it("asks for a login once the cluster does, even if it never saw it down", async (t) => {
+    await using open = await Gofka.start();
+    const { clusters } = await serve(t, `-b ${open.bootstrapServers}`);
+    assert.deepEqual((await clusters())[0].logins, ["none"]);
+    await open.stop();
+    const listeners = `SASL_PLAINTEXT://127.0.0.1:${open.port}`;
+    await using _node = await Gofka.start({ config: { listeners, ...plainUsers("ann") } });
+    const [{ logins, is_reachable, is_signed_in }] = await clusters();
+    assert.deepEqual([logins, is_reachable, is_signed_in], [["password"], true, false]);
+  });
+
+  it("warns once if a cluster without logins is served through a proxy", async (t) => {
+    await using open = await Gofka.start();
+    const warnings = async (options: string) => {
+      const { clusters, said } = await serve(t, `-b ${open.bootstrapServers}${options}`);
+      await clusters();
+      await clusters();
+      return said.filter((text) => text.includes("has no logins")).length;
+    };
+    assert.equal(await warnings(""), 0);
+    assert.equal(await warnings(" --allow-host tools.example"), 1);
+    assert.equal(await warnings(` ${guarded.withOpenId}`), 1);
   });
 
   it("rejects unknown Host headers", async (t) => {
