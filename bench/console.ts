@@ -42,6 +42,7 @@ const lists: Readonly<Record<string, (n: number) => string>> = {
   reassignments: () => "/reassignments",
   transactions: () => "/transactions",
   "v3 topics": (n) => `/topics?${page(n)}`,
+  "v3 topics, unpaged": () => "/topics",
   "v3 groups": (n) => `/consumer-groups?${page(n)}`,
 };
 

@@ -3,14 +3,18 @@
 //
 // Runs on: HTTP thread.
 
-import type { IncomingHttpHeaders, IncomingMessage, ServerResponse } from "node:http";
-import { request as sendRequest } from "node:http";
+import type {
+  ClientRequest,
+  IncomingHttpHeaders,
+  IncomingMessage,
+  ServerResponse,
+} from "node:http";
+import { Agent, request as sendRequest } from "node:http";
 import type { Socket } from "node:net";
-import { pipeline } from "node:stream";
 import type { TLSSocket } from "node:tls";
 import type { MessagePort } from "node:worker_threads";
 import { MessageChannel, Worker } from "node:worker_threads";
-import { clearTimeout, setTimeout } from "../../protocol/src/base/timers.ts";
+import { clearTimeout, setImmediate, setTimeout } from "../../protocol/src/base/timers.ts";
 import type { ApiSettings } from "../config/http-config.ts";
 import { PortStream } from "./port-stream.ts";
 import { json, send } from "./route.ts";
@@ -20,8 +24,8 @@ export const apiPaths = /^\/(?:$|(?:console|v3|kafka\/v3|topics|consumers)(?:\/|
 
 export type ApiThreadData = { readonly settings: ApiSettings; readonly node: MessagePort };
 
-/** One request for the API thread, and the facts about the socket that it arrived on. */
-export type RelayedRequest = {
+/** A connection to the API thread, and the facts about the client's socket that it stands for. */
+export type RelayedConnection = {
   readonly port: MessagePort;
   readonly addresses: Pick<Socket, "remoteAddress" | "localAddress" | "localPort">;
   /** Undefined for plain HTTP. `certificate` is the client's, if it has been verified. */
@@ -43,11 +47,16 @@ const MEMORY_MIB = 1_024;
 const USERS_MAX = 512;
 /** Time for which the rest of a rejected upload is discarded. */
 const DISCARD_MS = 5_000;
+/** Time after which the relay closes an unused connection to the API thread. */
+export const RELAY_IDLE_MS = 10_000;
 
 export class ApiRelay {
   readonly #options: ApiRelayOptions;
-  /** The connections that have been used for the API, with their running requests. */
-  readonly #connections = new Map<Socket, Set<PortStream>>();
+  /**
+   * The connections that have been used for the API. Each has its own agent, so a relayed connection
+   * never serves two clients.
+   */
+  readonly #connections = new Map<Socket, Agent>();
   #running = 0;
   #worker: Worker | undefined;
 
@@ -68,23 +77,22 @@ export class ApiRelay {
     if (this.#options.settings.needsCertificate && tls?.certificate === undefined) {
       return refuse(response, 403, "this node requires a client certificate as well as a login");
     }
-    const streams = this.#streamsOf(socket);
-    if (streams === undefined || this.#running >= USERS_MAX) {
+    const agent = this.#agentOf(socket, { remoteAddress, localAddress, localPort }, tls);
+    if (agent === undefined || this.#running >= USERS_MAX) {
       return refuse(response, 503, `the API already serves ${USERS_MAX} clients; try again later`);
     }
-    const { port1, port2: port } = new MessageChannel();
-    const relayed = { port, addresses: { remoteAddress, localAddress, localPort }, tls };
-    (this.#worker ??= this.#start()).postMessage(relayed satisfies RelayedRequest, [port]);
-    const stream = new PortStream(port1);
-    this.#running += 1;
-    streams.add(stream);
-    stream.once("close", () => {
-      this.#running -= 1;
-      streams.delete(stream);
-    });
-    response.once("close", () => stream.destroy());
     try {
-      forward(request, response, stream);
+      const { method, url: path, headers } = request;
+      const relayed = sendRequest({
+        method,
+        path,
+        headers: endToEnd(headers),
+        setHost: false,
+        agent,
+      });
+      this.#running += 1;
+      relayed.once("close", () => (this.#running -= 1));
+      forward(request, response, relayed);
     } catch (error) {
       // Node's client refuses some requests that its server accepts. That must not end this thread.
       refuse(response, 400, `invalid request: ${(error as Error).message}`);
@@ -92,17 +100,27 @@ export class ApiRelay {
   }
 
   /** Returns undefined for a new connection beyond the limit. */
-  #streamsOf(socket: Socket): Set<PortStream> | undefined {
+  #agentOf(
+    socket: Socket,
+    addresses: RelayedConnection["addresses"],
+    tls: RelayedConnection["tls"],
+  ): Agent | undefined {
     const known = this.#connections.get(socket);
     if (known !== undefined || this.#connections.size >= USERS_MAX) return known;
-    const streams = new Set<PortStream>();
-    this.#connections.set(socket, streams);
+    const agent = new Agent({ keepAlive: true, maxFreeSockets: 1, timeout: RELAY_IDLE_MS });
+    agent.createConnection = () => {
+      const { port1, port2: port } = new MessageChannel();
+      const relayed: RelayedConnection = { port, addresses, tls };
+      (this.#worker ??= this.#start()).postMessage(relayed, [port]);
+      return new PortStream(port1);
+    };
+    this.#connections.set(socket, agent);
     socket.once("close", () => {
       this.#connections.delete(socket);
       // A pipelined request's response has no `close` event until it's that request's turn.
-      for (const stream of streams) stream.destroy();
+      agent.destroy();
     });
-    return streams;
+    return agent;
   }
 
   #start(): Worker {
@@ -121,7 +139,7 @@ export class ApiRelay {
   }
 }
 
-function tlsOf(socket: Socket | TLSSocket): RelayedRequest["tls"] {
+function tlsOf(socket: Socket | TLSSocket): RelayedConnection["tls"] {
   if (!("encrypted" in socket)) return undefined;
   return { certificate: socket.authorized ? socket.getPeerCertificate().raw : undefined };
 }
@@ -137,27 +155,34 @@ function endToEnd(headers: IncomingHttpHeaders): IncomingHttpHeaders {
   return Object.fromEntries(Object.entries(headers).filter(([name]) => !names.includes(name)));
 }
 
-function forward(request: IncomingMessage, response: ServerResponse, stream: PortStream): void {
-  const { method, url: path, headers } = request;
-  const relayed = sendRequest({
-    ...{ method, path, headers: endToEnd(headers), setHost: false },
-    createConnection: () => stream,
-  });
+function forward(request: IncomingMessage, response: ServerResponse, relayed: ClientRequest): void {
+  // This has no effect on a complete exchange, whose connection is back in the agent.
+  response.once("close", () => relayed.destroy());
   relayed.on("error", () => {
     if (!response.headersSent) refuse(response, 503, "the request was cut off; try again");
   });
   relayed.once("response", (answer) => {
     const { "transfer-encoding": chunked, ...own } = endToEnd(answer.headers);
     response.writeHead(answer.statusCode!, own);
-    if (chunked !== undefined) response.flushHeaders();
-    pipeline(answer, response, () => discardRest(request));
+    if (chunked !== undefined) flushSoon(response);
+    answer.on("error", () => response.destroy());
+    answer.pipe(response).once("finish", () => discardRest(request));
   });
   // The API times out stalled uploads itself, and a quiet event stream must stay open.
   response.on("timeout", () => response.writableLength > 0 && response.destroy());
+  const { headers } = request;
   const hasBody = "transfer-encoding" in headers || "content-length" in headers;
   if (!hasBody) return void relayed.end();
   relayed.flushHeaders();
   request.pipe(relayed);
+}
+
+/** Sends the headers in one packet with the part of the body that has already arrived. */
+function flushSoon(response: ServerResponse): void {
+  const { socket } = response;
+  socket?.cork();
+  response.flushHeaders();
+  setImmediate(() => socket?.uncork());
 }
 
 /** Closing at once would reset the connection, and the client might never see the response. */

@@ -12,11 +12,12 @@ const isClosing = (mark: number): boolean => mark === 0x5d || mark === 0x7d;
 
 /** Returns the position of the quote that ends the string at `start`. */
 function endOfString(text: string, start: number): number {
-  let at = start + 1;
-  while (at < text.length && text.charCodeAt(at) !== QUOTE) {
-    at += text.charCodeAt(at) === BACKSLASH ? 2 : 1;
+  for (let at = text.indexOf('"', start + 1); at >= 0; at = text.indexOf('"', at + 1)) {
+    let backslashes = 0;
+    while (text.charCodeAt(at - 1 - backslashes) === BACKSLASH) backslashes++;
+    if (backslashes % 2 === 0) return at;
   }
-  return at;
+  return text.length;
 }
 
 /** Returns the items of an array, or the names and values of an object in turn. */

@@ -4,6 +4,7 @@
 import assert from "node:assert/strict";
 import { once } from "node:events";
 import type { IncomingMessage } from "node:http";
+import { Agent } from "node:http";
 import type { AddressInfo, Socket } from "node:net";
 import { connect } from "node:net";
 import type { TestContext } from "node:test";
@@ -57,6 +58,27 @@ describe("the relay to the API thread", () => {
     assert.equal(workers.length, 0);
     assert.equal((await get("/v3/exit")).body.error_code, 503);
     await until("a new thread responds", async () => (await get("/v3/x")).status === 200);
+  });
+
+  it("reuses a relayed connection for one client's requests, and never for another's", async (t) => {
+    const { begin } = await serve(t);
+    const agents = [new Agent({ keepAlive: true }), new Agent({ keepAlive: true })];
+    const counts: string[] = [];
+    // More requests than may run at once, so a request that stays counted would show.
+    for (let at = 0; at < 520; at++) {
+      const request = begin("POST", "/v3/connections", { agent: agents[at < 2 ? 0 : 1] });
+      const [response] = await once(request.end("body"), "response");
+      counts.push(String(await response.toArray()));
+    }
+    assert.deepEqual([counts.slice(0, 2), [...new Set(counts.slice(2))]], [["1", "1"], ["2"]]);
+  });
+
+  it("lets the client see that a response was cut off", async (t) => {
+    const { open } = await serve(t);
+    await assert.rejects(
+      open("/v3/cut").then(({ response }) => response.toArray()),
+      { code: "ECONNRESET" },
+    );
   });
 
   it("streams both ways, and keeps a quiet stream open past the idle timeout", async (t) => {

@@ -3,10 +3,11 @@
 import { createServer } from "node:http";
 import { pipeline, Readable } from "node:stream";
 import { parentPort } from "node:worker_threads";
-import type { RelayedRequest } from "../../src/http/api-relay.ts";
+import type { RelayedConnection } from "../../src/http/api-relay.ts";
 import { PortStream } from "../../src/http/port-stream.ts";
 
 let sentBytes = 0;
+let connections = 0;
 
 function* endless(): Generator<Buffer> {
   for (const chunk = Buffer.alloc(65_536); ; sentBytes += chunk.length) yield chunk;
@@ -24,6 +25,10 @@ const server = createServer((request, response) => {
     case "/v3/block":
       response.flushHeaders();
       return void setTimeout(() => Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0));
+    case "/v3/connections":
+      return void response.end(String(connections));
+    case "/v3/cut":
+      return void response.write("start", () => response.socket!.destroySoon());
     case "/v3/exit":
       return process.exit(1);
     default:
@@ -31,6 +36,7 @@ const server = createServer((request, response) => {
   }
 });
 
-parentPort!.on("message", ({ port }: RelayedRequest) => {
+parentPort!.on("message", ({ port }: RelayedConnection) => {
+  connections += 1;
   server.emit("connection", new PortStream(port));
 });
