@@ -103,6 +103,22 @@ describe("facts", () => {
   });
 });
 
+it("lists topics and groups although the cache is cleared during the request", async (t) => {
+  const api = await serveNode();
+  t.after(() => api.close());
+  await using admin = api.kafka.admin();
+  await admin.createTopics({ topics: [{ topic: "orders" }] });
+  await admin.setGroupOffsets("billing", [{ topic: "orders", partition: 0, offset: 0 }]);
+  const all = t.mock.method(Facts.prototype, "all");
+  t.mock.method(Facts.prototype, "soon", async function (this: Facts<unknown>) {
+    for (const call of all.mock.calls) (call.this as Facts<unknown>).clear();
+    return this.known;
+  });
+  for (const path of ["/topic-summaries", "/group-summaries"]) {
+    assert.equal((await api.call("GET", path)).body.data.length, 1, path);
+  }
+});
+
 it("shows a write in the cached list of a large cluster at once", async (t) => {
   const api = await serveNode();
   t.after(() => api.close());

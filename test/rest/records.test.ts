@@ -3,6 +3,7 @@
 import assert from "node:assert/strict";
 import { after, describe, it } from "node:test";
 import type { Message } from "../../clients/node/src/index.ts";
+import { TopicLog } from "../../src/records/scan/topic-log.ts";
 import { withSchemaId } from "../../src/records/schemas/wire-format.ts";
 import type { ShownRecord } from "../../src/rest/routes/records/shown-record.ts";
 import { gofkaAt } from "../cli/verbs/stage.ts";
@@ -398,4 +399,16 @@ describe("the client's reader", () => {
     stop.abort();
     await assert.rejects(reading, { name: "AbortError" });
   });
+});
+
+it("fails an export whose topic is deleted and created again meanwhile", async (t) => {
+  await create("reborn", 1, [{ value: "old" }]);
+  const { mock } = t.mock.method(TopicLog.prototype, "ends", async function (this: TopicLog) {
+    mock.restore();
+    const ends = await this.ends();
+    await admin.deleteTopics({ topics: ["reborn"] });
+    await create("reborn", 1, [{ value: "new" }]);
+    return ends;
+  });
+  assert.equal((await download("reborn", "records:export")).status, 409);
 });

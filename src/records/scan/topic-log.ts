@@ -2,6 +2,7 @@
 // and collects notices about what couldn't be read.
 
 import type {
+  DescribedPartition,
   KafkaAdmin,
   KafkaReader,
   OffsetAt,
@@ -76,15 +77,22 @@ export class TopicLog {
     if (this.#notices.size < NOTICES_MAX) this.#notices.add(sentence);
   }
 
-  /** Finds the partitions that have a leader now, and forgets earlier notices. */
-  async describe(): Promise<void> {
-    const { admin, topic, partitions: chosen } = this.#options;
+  /** Returns the topic's partitions. Rejects if it's no longer the topic that was opened. */
+  async checkTopic(): Promise<readonly DescribedPartition[]> {
+    const { admin, topic } = this.#options;
     const [described] = await admin.describeTopics([topic]);
     if (described === undefined) throw new RecordsError("missing", `there's no topic "${topic}"`);
     const { topicId, partitions, error } = described;
     if (error !== null) throw error;
     if (this.#topicId !== undefined && this.#topicId !== topicId) throw replaced(topic);
     this.#topicId = topicId;
+    return partitions;
+  }
+
+  /** Finds the partitions that have a leader now, and forgets earlier notices. */
+  async describe(): Promise<void> {
+    const { topic, partitions: chosen } = this.#options;
+    const partitions = await this.checkTopic();
     const missing = chosen?.find((partition) => partition >= partitions.length);
     if (missing !== undefined) {
       const valid = `its partitions are 0 to ${partitions.length - 1}`;

@@ -130,6 +130,11 @@ export class Facts<Value> {
     return this.known;
   }
 
+  /** Call this before reading values after a wait, during which the cache may have been cleared. */
+  async ensureLoaded(): Promise<void> {
+    if (this.#asOfMs === null) await this.all();
+  }
+
   /** Updates the values of one visible page. Doesn't wait long, and doesn't reject. */
   async freshen(keys: readonly string[]): Promise<void> {
     if (keys.length > PAGE_KEYS_MAX || this.#isDenied) return;

@@ -96,6 +96,7 @@ export const groupSummaryRoutes = [
       const hidden = await caller.state(Visibility).noticesOf("groups");
       const waits = topic !== undefined || show === "lagging" || /lag|_count/.test(sort);
       const lags = await catalog.lags.soon({ waits });
+      await catalog.groups.ensureLoaded();
       const { rows, totals } =
         topic === undefined
           ? catalog.derived(groupsOf, [catalog.groups, catalog.lags])
@@ -103,6 +104,7 @@ export const groupSummaryRoutes = [
       const { metadata, data } = pageOf(request, rows.filter(filters[show]), list);
       const ids = data.map((row) => row.consumer_group_id);
       await Promise.all([catalog.groups.freshen(ids), catalog.lags.freshen(ids)]);
+      await catalog.groups.ensureLoaded();
       return {
         kind: "GroupSummaryList" as const,
         metadata,

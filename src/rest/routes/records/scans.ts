@@ -113,6 +113,8 @@ async function* exportChunks({ log, scan }: Scanning<string>, heading: string) {
   do {
     const lines = scan.isDone ? [] : await scan.step();
     if (log.gap !== undefined) throw new ApiError(503, `the export is incomplete. ${log.gap}`);
+    // The reader follows the name, so it would continue in a topic that was created again.
+    if (scan.isDone) await log.checkTopic();
     for (const line of lines) {
       chunk += line;
       if (chunk.length < CHUNK_LENGTH) continue;

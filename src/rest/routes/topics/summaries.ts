@@ -96,6 +96,7 @@ const listTopicSummaries = clusterRoute(
       // Finds a topic that another client has just created.
       catalog.topics.freshen(/^[\w.-]{1,249}$/.test(query.search ?? "") ? [query.search!] : []),
     ]);
+    await catalog.topics.ensureLoaded();
     const sources = [catalog.topics, catalog.offsets, catalog.sizes, catalog.lags];
     const { rows, totals } = catalog.derived(allTopics, sources);
     const { metadata, data } = pageOf(request, rows.filter(filters[query.show ?? "regular"]), list);
@@ -103,6 +104,7 @@ const listTopicSummaries = clusterRoute(
     await Promise.all(
       [catalog.topics, catalog.offsets, catalog.sizes].map((facts) => facts.freshen(names)),
     );
+    await catalog.topics.ensureLoaded();
     return {
       kind: "TopicSummaryList" as const,
       metadata,
