@@ -117,7 +117,7 @@ export function clusterRoute<
       const caller = await request.callers.of(request.raw, name);
       if (contract.writes ?? contract.method !== "GET") caller.checkWritable();
       const link = linksOf(request.baseUrl, caller.clusterId);
-      return await handle({ ...request, caller, link } as Parameters<typeof handle>[0]);
+      return handle({ ...request, caller, link } as Parameters<typeof handle>[0]);
     },
   };
 }
