@@ -107,7 +107,7 @@ export const isLacking = ({ replicas, in_sync_replicas }: PastPartition): boolea
   in_sync_replicas.length < replicas.length;
 
 function InSync({ partition }: { readonly partition: PastPartition }) {
-  const { replicas: replicas, in_sync_replicas: inSync } = partition;
+  const { replicas, in_sync_replicas: inSync } = partition;
   const missing = replicas.filter((id) => !inSync.includes(id));
   return (
     <>
