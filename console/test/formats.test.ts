@@ -6,6 +6,7 @@ import {
   formatDuration,
   formatNumber,
   formatRanges,
+  shellWord,
   visibleText,
 } from "../src/kit/formats.ts";
 
@@ -32,4 +33,10 @@ describe("formats", () => {
   test("reveal control characters and those that reorder text", () => {
     assert.equal(visibleText("a\u202eb\0\n\tü"), "a\\u202eb\\u0000\n\tü");
   });
+});
+
+test("quotes an address that a shell would expand", () => {
+  assert.equal(shellWord("node-1.example:9092"), "node-1.example:9092");
+  assert.equal(shellWord("[::1]:9092"), "'[::1]:9092'");
+  assert.equal(shellWord("a'; b"), String.raw`'a'\''; b'`);
 });

@@ -135,6 +135,6 @@ describe("overview, history and timeline", needsChromium, () => {
     await page.keyboard.press("Enter");
     await page.waitForURL(/at=1577876405000/);
     await page.getByRole("link", { name: "Partitions" }).click();
-    await page.getByText(/The record starts at \d/).waitFor();
+    await page.getByText(/The history starts at \d/).waitFor();
   });
 });

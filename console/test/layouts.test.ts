@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { describe, test } from "node:test";
 import { hexDump, indentJson } from "../src/screens/messages/layouts.ts";
 
-describe("a message's layout", () => {
+describe("a record's layout", () => {
   const indented = (json: string): string =>
     indentJson(json)
       .map(({ text }) => text)

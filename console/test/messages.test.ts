@@ -83,7 +83,7 @@ describe("messages in the console", needsChromium, () => {
     await tabTo(gridOf(page));
     for (const key of ["End", "Enter", "ArrowUp"]) await page.keyboard.press(key);
     await page.getByRole("heading", { name: "Partition 0, offset 51" }).waitFor();
-    const value = page.getByRole("group", { name: "The message's value" });
+    const value = page.getByRole("group", { name: "The record's value" });
     assert.equal(await value.textContent(), '{\n  "id": 9007199254740993,\n  "total": 51.10\n}');
     assert.match(page.url(), /\?open=0-51$/);
     await browser.check(page);
@@ -165,9 +165,9 @@ describe("messages in the console", needsChromium, () => {
 
   test("follows new messages, and misses none while it's paused", async () => {
     const page = await browser.open("/topics/live");
-    await page.getByText("This topic has no messages").waitFor();
+    await page.getByText("This topic has no records").waitFor();
     await button(page, "Live tail").click();
-    await page.getByText("Waiting for messages").waitFor();
+    await page.getByText("Waiting for records").waitFor();
     await producer.send({ topic: "live", messages: [{ value: "first" }] });
     await firstRow(page, "first").waitFor();
     await button(page, "Pause").click();
@@ -221,7 +221,7 @@ describe("messages in the console", needsChromium, () => {
       .getByRole("textbox", { name: "Value", exact: true })
       .fill('{"id": 9007199254740993}');
     await button(page, "Produce").click();
-    await page.getByRole("link", { name: "View the message" }).click();
+    await page.getByRole("link", { name: "View the record" }).click();
     await page.getByRole("region", { name: "Details" }).getByText("9007199254740993").waitFor();
   });
 
@@ -260,6 +260,23 @@ describe("messages in the console", needsChromium, () => {
     assert.deepEqual(await stored("odd", 6), [BINARY, null, BINARY.toString("hex")]);
   });
 
+  test("stops an upload when the user picks a moment", async () => {
+    const page = await browser.open("/topics/live/produce?source=file");
+    const gate = Promise.withResolvers<void>();
+    await page.route(/topics\/live\/records/, (route) => gate.promise.then(() => route.continue()));
+    const buffer = Buffer.from("line\n".repeat(1_001));
+    await page
+      .getByLabel("Choose a file")
+      .setInputFiles({ name: "a.txt", mimeType: "text/plain", buffer });
+    await button(page, "Produce 1,001 records").click();
+    await page.getByRole("slider", { name: "Moment" }).press("ArrowLeft");
+    await page.getByText("This screen shows the present").waitFor();
+    gate.resolve();
+    await button(page, "Continue").waitFor();
+    await page.getByText("Wrote 1,000 of 1,001 records.").waitFor();
+    await page.unrouteAll();
+  });
+
   test("produces a file in order, and lists the records that fail", async () => {
     const lines = Array.from({ length: 1_200 }, (_, n) => `{"key":"k${n}","value":${n}}`);
     lines.splice(2, 0, "{broken", '{"value":"x","partition":9}');
@@ -271,7 +288,7 @@ describe("messages in the console", needsChromium, () => {
     await page.getByLabel("Keep the partitions").check();
     await button(page, "Produce 1,202 records").click();
     await page.getByText("Wrote 1,200 of 1,202 records, and rejected 2.").waitFor();
-    const rejected = page.getByRole("grid", { name: "Rejected messages" });
+    const rejected = page.getByRole("grid", { name: "Rejected records" });
     await rejected.getByRole("row", { name: /Line 3 .*isn't valid JSON/ }).waitFor();
     await rejected.getByRole("row", { name: /Line 4 .*partition/i }).waitFor();
     assert.deepEqual(await stored("imported", 1_199), [Buffer.from("k1199"), Buffer.from("1199")]);

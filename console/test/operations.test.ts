@@ -59,6 +59,16 @@ describe("nodes", needsChromium, () => {
     await row(page, /20000 20 s Node/).waitFor();
   });
 
+  test("asks before it changes a node's retention", async () => {
+    const page = await browser.open("/root/nodes/1/settings?open=log.retention.ms");
+    await page.getByRole("textbox", { name: "Value" }).fill("86400000000");
+    await page.keyboard.press("Enter");
+    await page
+      .getByRole("dialog")
+      .getByText(/can delete records/)
+      .waitFor();
+  });
+
   test("says what a user without permissions can't see, and disables writes if read-only", async () => {
     const page = await browser.open("/guest/nodes");
     await page.getByText(/To see disks/).waitFor();
@@ -97,6 +107,10 @@ describe("reassignments", needsChromium, () => {
     await press(page.getByRole("grid", { name: "Reassignments" }), "Space");
     await tabTo(button(page, "Cancel selected"), "Shift+Tab");
     await page.keyboard.press("Enter");
+    await page
+      .getByRole("dialog")
+      .getByRole("row", { name: /orders-0/ })
+      .waitFor();
     const [request] = await Promise.all([page.waitForRequest(/:cancel/), confirm(page, "root")]);
     assert.deepEqual(request.postDataJSON(), { data: [{ topic_name: "orders", partition_id: 0 }] });
     await browser.context.unrouteAll();
@@ -215,6 +229,26 @@ describe("ACLs", needsChromium, () => {
     await browser.check(page);
     await confirm(page, "User:viewer");
     await page.getByText("No ACLs match the filter").waitFor();
+  });
+
+  test("stops deleting ACLs when the dialog is closed", async () => {
+    for (const operation of ["READ", "WRITE"] as const)
+      await node.allowViewer("TOPIC", "bulk", operation);
+    const page = await browser.open("/root/acls?search=bulk");
+    const gate = Promise.withResolvers<void>();
+    await page.route(/acls\?.*bulk.*operation=/, (route) =>
+      gate.promise.then(() => route.continue()),
+    );
+    for (const name of [/bulk.*READ/, /bulk.*WRITE/])
+      await page.getByRole("checkbox", { name }).check();
+    await button(page, "Delete").click();
+    await type(page, "Type the name to confirm", "User:viewer");
+    await page.keyboard.press("Enter");
+    await button(page, "Cancel").click();
+    gate.resolve();
+    await page.getByText("Stopped after deleting 1 of 2 ACLs.").waitFor();
+    await page.getByText("1 row").waitFor();
+    await page.unrouteAll();
   });
 
   test("explains a cluster without an authorizer", async () => {

@@ -150,3 +150,39 @@ test("empties a topic, and deletes it", needsChromium, async () => {
   await page.getByRole("heading", { name: "Topics" }).waitFor();
   assert.ok(!(await node.admin.listTopics()).includes("orders"));
 });
+
+test("stops deleting topics when the dialog is closed", needsChromium, async () => {
+  await node.admin.createTopics({ topics: [{ topic: "bulk-1" }, { topic: "bulk-2" }] });
+  const page = await browser.open("/root/topics?search=bulk");
+  await row(page, /bulk-2/).waitFor();
+  const gate = Promise.withResolvers<void>();
+  await page.route(/topics\/bulk-1$/, (route) => gate.promise.then(() => route.continue()));
+  for (const name of ["bulk-1", "bulk-2"]) await page.getByLabel(`Select ${name}`).check();
+  await button(page, "Delete 2 topics").click();
+  await type(page, "Type the name to confirm", "2 topics");
+  await page.keyboard.press("Enter");
+  await button(page, "Cancel").click();
+  gate.resolve();
+  await page.getByText("Stopped after deleting 1 of 2 topics.").waitFor();
+  assert.ok((await node.admin.listTopics()).includes("bulk-2"));
+  await page.unrouteAll();
+});
+
+test("previews a reset again when the group's last member has left", needsChromium, async () => {
+  await node.admin.createTopics({ topics: [{ topic: "busy", numPartitions: 1 }] });
+  await using producer = node.kafka.producer();
+  await producer.send({ topic: "busy", messages: ["a", "b", "c"].map((value) => ({ value })) });
+  const at = (offset: number) => [{ topic: "busy", partition: 0, offset: `${offset}` }];
+  await using consumer = node.kafka.consumer({ groupId: "busy" });
+  await consumer.subscribe({ topics: ["busy"], fromBeginning: true });
+  const received = Promise.withResolvers<void>();
+  await consumer.run({ autoCommit: false, eachMessage: async () => received.resolve() });
+  await received.promise;
+  await consumer.commitOffsets(at(2));
+  const page = await browser.open("/root/groups/busy");
+  await button(page, "Reset offsets").click();
+  await says(page, /reads 2 records again/);
+  await consumer.commitOffsets(at(3));
+  await consumer.disconnect();
+  await says(page, /reads 3 records again/);
+});

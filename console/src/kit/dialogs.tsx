@@ -6,6 +6,7 @@ import { Button } from "./buttons.tsx";
 import { TextField } from "./fields.tsx";
 import { asSentence, visibleText } from "./formats.ts";
 import { Name, Notice } from "./page.tsx";
+import { toast } from "./toasts.tsx";
 
 type DialogProps = {
   readonly title: ComponentChildren;
@@ -69,8 +70,11 @@ export function useAction() {
 type FormProps = DialogProps & {
   /** The submit button's text, such as "Create topic". */
   readonly action: string;
-  /** The dialog closes when it resolves, and shows the error when it rejects. */
-  readonly onSubmit: () => Promise<unknown>;
+  /**
+   * The dialog closes when it resolves, and shows the error when it rejects. An action with several
+   * requests must stop once `closed` aborts, because the page may then show another cluster.
+   */
+  readonly onSubmit: (closed: AbortSignal) => Promise<unknown>;
   readonly canSubmit?: boolean;
   readonly isDangerous?: boolean;
 };
@@ -78,9 +82,17 @@ type FormProps = DialogProps & {
 export function FormDialog(props: FormProps) {
   const { action, onSubmit, onClose, canSubmit = true, isDangerous } = props;
   const { run, isRunning, error } = useAction();
+  const [closing] = useState(() => new AbortController());
+  useLayoutEffect(() => () => closing.abort(), []);
+  const closed = closing.signal;
+  const act = () =>
+    onSubmit(closed).catch((failure: Error) => {
+      if (closed.aborted) toast(asSentence(failure.message), "bad");
+      throw failure;
+    });
   const submit = (event: Event): void => {
     event.preventDefault();
-    if (canSubmit) void run(onSubmit).then((isDone) => isDone && onClose());
+    if (canSubmit) void run(act).then((isDone) => isDone && !closed.aborted && onClose());
   };
   return (
     <Dialog {...props}>

@@ -64,6 +64,24 @@ export function formatRanges(numbers: readonly number[]): string {
   return ranges.map(([from, to]) => (from === to ? from : `${from}-${to}`)).join(", ");
 }
 
+/** Parses `0-3, 7`. Returns undefined for other text, and for more than `countMax` numbers. */
+export function parseRanges(text: string, countMax: number): number[] | undefined {
+  const numbers = new Set<number>();
+  for (const range of text.split(/[\s,]+/).filter(Boolean)) {
+    const [, first, last = first] = /^(\d{1,9})(?:-(\d{1,9}))?$/.exec(range) ?? [];
+    if (first === undefined || Number(last) < Number(first)) return undefined;
+    for (let number = Number(first); number <= Number(last); number++) {
+      if (numbers.add(number).size > countMax) return undefined;
+    }
+  }
+  return [...numbers];
+}
+
+/** Quotes text for a shell command, unless it's a plain word. */
+export function shellWord(text: string): string {
+  return /^\w[\w.:-]*$/.test(text) ? text : `'${text.replaceAll("'", String.raw`'\''`)}'`;
+}
+
 /** The API's messages start in lower case and have no period. */
 export function asSentence(message: string): string {
   return message.charAt(0).toUpperCase() + message.slice(1) + (/[.?!]$/.test(message) ? "" : ".");

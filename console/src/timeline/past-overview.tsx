@@ -3,7 +3,6 @@
 import type { GofkaClusterMoment, PastPartition } from "../api/operations.ts";
 import type { PastProps } from "../kit/index.ts";
 import {
-  Button,
   Fact,
   Facts,
   formatCount,
@@ -11,11 +10,10 @@ import {
   href,
   Loaded,
   Name,
-  Panel,
   Table,
   useQuery,
 } from "../kit/index.ts";
-import { ChangeList } from "../screens/history/change.tsx";
+import { ChangePanel } from "../screens/history/change.tsx";
 import { ClusterSentence, NodeTable } from "./past-nodes.tsx";
 import { Gap, partitionColumns, PastHeader, pastQuery } from "./past.tsx";
 
@@ -80,18 +78,7 @@ export function PastOverview({ atMs }: PastProps) {
       <Loaded query={query} what="the cluster's past">
         {(data) => <Content data={data} />}
       </Loaded>
-      {query.data && changes.length > 0 && (
-        <Panel
-          title="What had changed"
-          actions={
-            <Button isCompact kind="quiet" href={href(["history"])}>
-              All changes
-            </Button>
-          }
-        >
-          <ChangeList changes={changes} />
-        </Panel>
-      )}
+      {query.data && <ChangePanel title="What had changed" changes={changes} />}
     </>
   );
 }

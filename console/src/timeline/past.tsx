@@ -65,7 +65,7 @@ export function Gap({ what, coverage: { gap, since_ms: sinceMs }, atMs }: GapPro
         {gap}{" "}
         {isLater && (
           <>
-            The record starts at <Time ms={sinceMs} />.
+            The history starts at <Time ms={sinceMs} />.
           </>
         )}
       </Empty>

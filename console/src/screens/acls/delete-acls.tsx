@@ -44,10 +44,12 @@ export function DeleteAcls({ chosen, existing, onDone, onClose }: Props) {
   const groups = groupsOf(chosen);
   const [principal, other] = new Set(chosen.map((acl) => acl.principal));
   const count = formatCount(chosen.length, "ACL");
-  const remove = async (): Promise<void> => {
+  const remove = async (closed: AbortSignal): Promise<void> => {
     try {
-      for (const acl of chosen.toSorted((a, b) => rankOf(a) - rankOf(b)))
+      for (const [done, acl] of chosen.toSorted((a, b) => rankOf(a) - rankOf(b)).entries()) {
+        if (closed.aborted) throw new Error(`stopped after deleting ${done} of ${count}`);
         await call("deleteKafkaAcls", plainAcl(acl));
+      }
     } finally {
       refreshQueries();
     }

@@ -1,5 +1,5 @@
 // Works out what a set of ACLs allows, by Kafka's rules. Super users and
-// `allow.everyone.if.no.acl.found` are broker settings, so they aren't taken into account.
+// `allow.everyone.if.no.acl.found` are node settings, so they aren't taken into account.
 
 import type { CreateAclRequest } from "../../api/operations.ts";
 

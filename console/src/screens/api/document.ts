@@ -1,5 +1,7 @@
 // Reads the OpenAPI document: lists its operations, describes its schemas, and builds curl lines.
 
+import { shellWord } from "../../kit/formats.ts";
+
 export type Schema = {
   readonly $ref?: string;
   readonly type?: string;
@@ -110,8 +112,6 @@ function exampleOf(api: ApiDocument, given: Schema, name: string): unknown {
   );
 }
 
-const quoted = (text: string): string => `'${text.replaceAll("'", String.raw`'\''`)}'`;
-
 export function curlLine(api: ApiDocument, operation: Operation, cluster: string): string {
   const { method, path, parameters, requestBody } = operation;
   const filled = path.replaceAll(/\{(\w+)\}/g, (_, name: string) =>
@@ -120,13 +120,13 @@ export function curlLine(api: ApiDocument, operation: Operation, cluster: string
   const query = parameters
     .filter((each) => each.in === "query" && each.required)
     .map(({ name }, at) => `${at === 0 ? "?" : "&"}${name}=${name.toUpperCase()}`);
-  const url = quoted(api.servers[0].url + filled + query.join(""));
+  const url = shellWord(api.servers[0].url + filled + query.join(""));
   const lines = [method === "GET" ? `curl ${url}` : `curl -X ${method} ${url}`];
   const [type, body] = Object.entries(requestBody?.content ?? {})[0] ?? [];
   if (body !== undefined) {
     lines.push(
       `-H 'Content-Type: ${type}'`,
-      `-d ${quoted(JSON.stringify(exampleOf(api, body.schema, "body"), null, 2).replaceAll("\n", "\n  "))}`,
+      `-d ${shellWord(JSON.stringify(exampleOf(api, body.schema, "body"), null, 2).replaceAll("\n", "\n  "))}`,
     );
   }
   return lines.join(" \\\n  ");

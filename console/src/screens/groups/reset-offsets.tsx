@@ -1,7 +1,7 @@
 // The dialog that resets a group's offsets. It commits exactly the offsets that its preview shows.
 
 import "../topics/topics.css";
-import { useState } from "preact/hooks";
+import { useLayoutEffect, useState } from "preact/hooks";
 import type { PlannedReset } from "../../api/operations.ts";
 import type { Column } from "../../kit/index.ts";
 import {
@@ -117,6 +117,8 @@ export function ResetOffsets({ group, onClose }: GroupDialogProps) {
     everyMs: Infinity,
     ...(body && { body }),
   });
+  // Members commit offsets until they leave, so an earlier preview is out of date then.
+  useLayoutEffect(preview.refresh, [members.length]);
   const plan = preview.data?.data;
   const reset = async (): Promise<void> => {
     const offsets = plan!.map((row) => ({

@@ -65,9 +65,9 @@ const memberColumns: readonly Column<GroupMember>[] = [
 
 function MemberDetail({ member }: { readonly member: GroupMember }) {
   const properties = {
-    "Member ID": <Name>{member.consumer_id}</Name>,
-    "Client ID": <Name>{member.client_id}</Name>,
-    "Instance ID": member.instance_id === null ? undefined : <Name>{member.instance_id}</Name>,
+    "Member id": <Name>{member.consumer_id}</Name>,
+    "Client id": <Name>{member.client_id}</Name>,
+    "Instance id": member.instance_id === null ? undefined : <Name>{member.instance_id}</Name>,
     Host: member.host,
     Partitions: assignmentOf(member),
   };

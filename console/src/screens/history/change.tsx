@@ -10,6 +10,7 @@ import {
   href,
   Icon,
   Name,
+  Panel,
   Properties,
   Time,
   visibleText,
@@ -55,7 +56,7 @@ export function Sentence({ change }: { readonly change: Change }) {
 }
 
 /** Each time is a link to that moment. */
-export function ChangeList({ changes }: { readonly changes: readonly Change[] }) {
+function ChangeList({ changes }: { readonly changes: readonly Change[] }) {
   return (
     <ol class="history-list">
       {changes.map((change, at) => (
@@ -79,6 +80,27 @@ export function ChangeList({ changes }: { readonly changes: readonly Change[] })
         </li>
       ))}
     </ol>
+  );
+}
+
+/** Shows nothing if there are no changes. */
+export function ChangePanel({
+  title,
+  changes,
+}: {
+  readonly title: string;
+  readonly changes: readonly Change[];
+}) {
+  if (changes.length === 0) return null;
+  const all = (
+    <Button isCompact kind="quiet" href={href(["history"])}>
+      All changes
+    </Button>
+  );
+  return (
+    <Panel title={title} actions={all}>
+      <ChangeList changes={changes} />
+    </Panel>
   );
 }
 

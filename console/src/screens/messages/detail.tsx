@@ -112,7 +112,7 @@ function Content({ wanted, part, content, view }: ViewProps & { readonly view: s
         </Notice>
       )}
       {hex.error && <Failure error={hex.error} what="the bytes" />}
-      <pre class="message-content" tabIndex={0} role="group" aria-label={`The message's ${part}`}>
+      <pre class="message-content" tabIndex={0} role="group" aria-label={`The record's ${part}`}>
         {shown && view === "hex" && hexDump(shown.text, width >= 580 ? 16 : width >= 330 ? 8 : 4)}
         {view === "json" && <Formatted content={content} />}
         {view === "text" && visibleText(content.text)}
@@ -229,7 +229,7 @@ export function MessageDetail({ selection, place, preview }: DetailProps) {
   );
   const data = query.data ?? (query.error ? undefined : preview);
   return (
-    <Loaded query={{ ...query, data }} what="this message" needs="Read on the topic">
+    <Loaded query={{ ...query, data }} what="this record" needs="Read on the topic">
       {(record) => <RecordView record={record} wanted={wanted} />}
     </Loaded>
   );

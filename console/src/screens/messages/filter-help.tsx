@@ -21,7 +21,7 @@ export function FilterHelp(props: {
   return (
     <Dialog title="Filter examples" isWide onClose={props.onClose}>
       <p class="dim">
-        The server applies the filter, so you can search millions of messages. The same filters work
+        The server applies the filter, so you can search millions of records. The same filters work
         with <code>gofka consume --filter</code>. Pick an example to edit it.
       </p>
       <div class="filter-examples">

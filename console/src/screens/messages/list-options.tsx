@@ -1,4 +1,4 @@
-// The dialogs that change how messages are listed, and that export them.
+// The dialogs that change how records are listed, and that export them.
 
 import { useState } from "preact/hooks";
 import {
@@ -43,7 +43,7 @@ function DisplayDialog({ selection, onClose }: DialogProps) {
         onChange={setFormat("value_format")}
       />
       <SelectField
-        label="Messages to load at a time"
+        label="Records to load at a time"
         value={selection.limit}
         options={LIMITS.map((limit) => [limit, formatNumber(Number(limit))] as const)}
         onChange={(limit) => setParameters({ limit: limit === LIMITS[0] ? null : limit })}
@@ -65,9 +65,9 @@ function ExportDialog({ selection, onClose }: DialogProps) {
   const range = extent === "all" ? ({ order: "oldest" } as const) : { limit };
   const first = `The ${parameters.order === "newest" ? "newest" : "first"} ${formatNumber(limit)}`;
   return (
-    <Dialog title="Export messages" onClose={onClose}>
+    <Dialog title="Export records" onClose={onClose}>
       <Choices
-        label="Messages"
+        label="Records"
         value={extent}
         options={[
           ["all", "All that match"],

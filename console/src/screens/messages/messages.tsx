@@ -42,7 +42,7 @@ function scanSentence({ filter, from }: Selection, state: ScanState): string {
   const order = from === "newest" ? "newest" : "oldest";
   if (status !== "complete") return `The ${order} ${formatNumber(matched)} of ${all}.${dropped}`;
   return matched === 0
-    ? "No messages."
+    ? "No records."
     : `${formatCount(matched, "record")}, ${order} first.${dropped}`;
 }
 
@@ -52,13 +52,13 @@ function NothingFound({ selection, status }: Pick<Props, "selection"> & Pick<Sca
   if (filter === "" && partition === "" && from !== "offset" && from !== "time") {
     const action = (
       <Button writes href={href(["topics", topic, "produce"])}>
-        Produce the first message
+        Produce the first record
       </Button>
     );
-    return <Empty title="This topic has no messages" action={action} />;
+    return <Empty title="This topic has no records" action={action} />;
   }
-  const action = <Button href={href(["topics", topic])}>Show the newest messages</Button>;
-  return <Empty icon="search" title="No messages match" action={action} />;
+  const action = <Button href={href(["topics", topic])}>Show the newest records</Button>;
+  return <Empty icon="search" title="No records match" action={action} />;
 }
 
 function SearchResults({ selection, run }: Props) {
@@ -110,7 +110,7 @@ function LiveTail({ selection, run }: Props) {
   const tail = useMemo(() => new Tail(tailParameters(selection)), [run]);
   const [isHeld, setHeld] = useState(false);
   const state = tail.state.value;
-  // The list pauses while the user reads a message.
+  // The list pauses while the user reads a record.
   const isReading = useOptionalParameter("open") !== null && state.records !== undefined;
   const isPaused = isHeld || isReading;
   const follows = !isPaused && isPageVisible.value;
@@ -147,7 +147,7 @@ function LiveTail({ selection, run }: Props) {
         selection={selection}
         state={state}
         empty={
-          <Empty icon="clock" title="Waiting for messages">
+          <Empty icon="clock" title="Waiting for records">
             They appear here as soon as they're written.
           </Empty>
         }

@@ -1,7 +1,7 @@
 // The records that the user asked for. The address holds the selection, so a link repeats it.
 
 import type { ParametersOf } from "../../kit/index.ts";
-import { useOptionalParameter, useParameter } from "../../kit/index.ts";
+import { parseRanges, useOptionalParameter, useParameter } from "../../kit/index.ts";
 
 export const STARTS = ["newest", "beginning", "offset", "time", "live"] as const;
 export const FORMATS = ["auto", "json", "text", "hex", "base64"] as const;
@@ -37,15 +37,7 @@ export function parseNatural(text: string): number | undefined {
 
 /** Returns an empty list for all partitions, and undefined if the text is invalid. */
 export function parsePartitions(text: string): number[] | undefined {
-  const partitions = new Set<number>();
-  for (const range of text.split(/[\s,]+/).filter(Boolean)) {
-    const [, first, last = first] = /^(\d{1,9})(?:-(\d{1,9}))?$/.exec(range) ?? [];
-    if (first === undefined || Number(last) < Number(first)) return undefined;
-    for (let partition = Number(first); partition <= Number(last); partition++) {
-      if (partitions.add(partition).size > PARTITIONS_MAX) return undefined;
-    }
-  }
-  return [...partitions];
+  return parseRanges(text, PARTITIONS_MAX);
 }
 
 export function useSelection(topic: string): Selection {

@@ -16,7 +16,6 @@ import {
   Name,
   Notice,
   PageHeader,
-  Panel,
   Sparkline,
   Summary,
   Table,
@@ -24,7 +23,7 @@ import {
   useQuery,
   visibleText,
 } from "../../kit/index.ts";
-import { ChangeList } from "../history/change.tsx";
+import { ChangePanel } from "../history/change.tsx";
 import { SeriesChart, sinceFirstSample, useSeries } from "../history/series-chart.tsx";
 import { Welcome } from "./welcome.tsx";
 
@@ -193,18 +192,7 @@ function Content({ overview }: Props) {
         />
       )}
       <div class="columns">
-        {changes.length > 0 && (
-          <Panel
-            title="What changed"
-            actions={
-              <Button isCompact kind="quiet" href={href(["history"])}>
-                All changes
-              </Button>
-            }
-          >
-            <ChangeList changes={changes} />
-          </Panel>
-        )}
+        <ChangePanel title="What changed" changes={changes} />
         {hasSeries && !isNew && <SeriesChart title="Written" of={{}} show="records_per_second" />}
       </div>
     </>

@@ -9,6 +9,7 @@ import {
   href,
   mutate,
   navigate,
+  shellWord,
   toast,
 } from "../../kit/index.ts";
 
@@ -60,7 +61,7 @@ export function Welcome({ servers }: { readonly servers: string }) {
   const [first] = servers.split(",");
   const option = /^(?:127\.0\.0\.1|localhost):9092$/.test(first!)
     ? ""
-    : ` --bootstrap-server ${first!}`;
+    : ` --bootstrap-server ${shellWord(first!)}`;
   const setting = `bootstrap.servers=${first!}`;
   return (
     <section class="panel overview-welcome" aria-labelledby="welcome">

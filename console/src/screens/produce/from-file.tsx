@@ -4,6 +4,7 @@ import { useLayoutEffect, useMemo, useState } from "preact/hooks";
 import {
   asSentence,
   Button,
+  canWrite,
   Checkbox,
   formatBytes,
   formatCount,
@@ -87,8 +88,8 @@ function Rejections({
 }) {
   return (
     <Table
-      label="Rejected messages"
-      title="Rejected messages"
+      label="Rejected records"
+      title="Rejected records"
       rows={rejected}
       rowKey={({ index }) => index}
       maxRows={8}
@@ -123,12 +124,12 @@ function Outcome({
   const isRunning = status === "running" || status === "stopping";
   return (
     <>
-      {status !== "complete" && <Progress label="Messages sent" value={done} max={total} />}
+      {status !== "complete" && <Progress label="Records sent" value={done} max={total} />}
       <div role="status" aria-busy={isRunning}>
         <Notice tone={rejected.length > 0 ? "warn" : status === "complete" ? "ok" : "info"}>
           Wrote {formatNumber(done - rejected.length)} of {formatCount(total, "record")}
           {rejected.length > 0 && `, and rejected ${formatNumber(rejected.length)}`}.{" "}
-          {!isRunning && <a href={href(["topics", topic])}>View the messages</a>}
+          {!isRunning && <a href={href(["topics", topic])}>View the records</a>}
         </Notice>
       </div>
       {failure && (
@@ -149,6 +150,7 @@ function FileUpload({ topic, text }: { readonly topic: string; readonly text: st
   const read = (item: Item): Entry => entryOf(item, format, keepsPlace);
   const upload = useMemo(() => new Upload(topic, items, read), [items, keepsPlace]);
   useLayoutEffect(() => () => upload.abandon(), [upload]);
+  useLayoutEffect(() => (canWrite.value ? undefined : upload.stop()), [canWrite.value]);
   const state = upload.state.value;
   const { status, rejected } = state;
   const [hasStarted, isRunning] = [

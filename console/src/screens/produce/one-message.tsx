@@ -72,7 +72,7 @@ function hintOf({ encoding, text, original }: Part, label: string): string | und
   if (text.includes("\r"))
     return "Editing removes the carriage returns. Unedited, it's sent byte for byte.";
   return label === "Key" && text === "" && original === undefined
-    ? "Leave it empty for a message without a key."
+    ? "Leave it empty for a record without a key."
     : undefined;
 }
 
@@ -193,7 +193,7 @@ function Written({ topic, result }: { readonly topic: string; readonly result: P
   return (
     <Notice tone="ok">
       Written to partition {result.partition_id} at offset {formatNumber(result.offset)}.{" "}
-      <a href={href(["topics", topic], { open: formatPlace(result) })}>View the message</a>
+      <a href={href(["topics", topic], { open: formatPlace(result) })}>View the record</a>
     </Notice>
   );
 }
@@ -232,7 +232,7 @@ function MessageForm({ topic, partitions, initial }: Props & { readonly initial:
   return (
     <form
       class="stack produce"
-      aria-label="Message"
+      aria-label="Record"
       aria-busy={isRunning}
       onSubmit={submit}
       onKeyDown={submitOnControlEnter}
@@ -292,7 +292,7 @@ export function OneMessage(props: Props & { readonly copy: Place | undefined }) 
   );
   if (wanted === undefined) return <MessageForm {...props} initial={BLANK} />;
   return (
-    <Loaded query={shown.data ? bytes : shown} what="the message to copy" needs="Read on the topic">
+    <Loaded query={shown.data ? bytes : shown} what="the record to copy" needs="Read on the topic">
       {(stored) => <MessageForm {...props} initial={copyOf(shown.data!, stored)} />}
     </Loaded>
   );

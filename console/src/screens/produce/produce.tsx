@@ -26,7 +26,7 @@ export function ProduceScreen({ name: topic }: ScreenProps) {
   const copy = isFile ? undefined : parsePlace(copyText);
   const path = ["topics", topic, "produce"];
   const tabs = [
-    { title: "One message", href: href(path), isCurrent: !isFile },
+    { title: "One record", href: href(path), isCurrent: !isFile },
     { title: "From a file", href: href(path, { source: "file" }), isCurrent: isFile },
   ];
   const reason = whyReadOnly.value;
@@ -38,7 +38,7 @@ export function ProduceScreen({ name: topic }: ScreenProps) {
             Produce to <Name>{topic}</Name>
           </>
         }
-        actions={<Button href={href(["topics", topic])}>Back to messages</Button>}
+        actions={<Button href={href(["topics", topic])}>Back to records</Button>}
       />
       <Loaded query={query} what="this topic" needs="Describe on the topic">
         {({ partitions_count: partitions, groups_count: groups }) => (
@@ -51,7 +51,7 @@ export function ProduceScreen({ name: topic }: ScreenProps) {
               }
             >
               {reason === undefined
-                ? `${groups ? `${formatCount(groups, "group")} will read what you write here. ` : ""}A message can't be changed once it's written.`
+                ? `${groups ? `${formatCount(groups, "group")} will read what you write here. ` : ""}A record can't be changed once it's written.`
                 : `${reason}.`}
             </Summary>
             <Tabs label="Source" tabs={tabs} />

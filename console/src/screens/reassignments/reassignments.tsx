@@ -17,6 +17,7 @@ import {
   PageHeader,
   setParameters,
   Summary,
+  Table,
   toast,
   useOptionalParameter,
   usePagedList,
@@ -177,6 +178,16 @@ function CancelDialog({ count, moves, onDone, onClose }: CancelProps) {
         This returns {formatCount(count, "partition")} to the old nodes, and deletes the copies on
         the new ones. Partitions that have finished moving stay where they are.
       </p>
+      {moves && (
+        <Table
+          label="Reassignments to cancel"
+          prefix="cancel_"
+          rows={moves}
+          columns={moveColumns}
+          rowKey={moveKey}
+          maxRows={6}
+        />
+      )}
     </ConfirmDialog>
   );
 }

@@ -46,9 +46,10 @@ export function DeleteTopics({ topics, onDeleted, onClose }: Props) {
     only === undefined
       ? `Groups read ${formatNumber(read.length)} of these topics, and lose their offsets there.`
       : `This also deletes the offsets that ${formatCount(read[0]?.groups_count ?? 0, "group")} committed in it.`;
-  const deleteAll = async (): Promise<void> => {
+  const deleteAll = async (closed: AbortSignal): Promise<void> => {
     // A second attempt continues where the first one failed.
     for (const { topic_name } of topics.filter((topic) => !deleted.has(topic.topic_name))) {
+      if (closed.aborted) throw new Error(`stopped after deleting ${deleted.size} of ${subject}`);
       await call("deleteKafkaTopic", { topic_name }).catch((error: ApiFailure) => {
         if (error.status === 404) return;
         const progress = `deleted ${deleted.size} of ${subject}, but not ${topic_name}: `;
@@ -64,7 +65,7 @@ export function DeleteTopics({ topics, onDeleted, onClose }: Props) {
       title={`Delete ${subject}`}
       action={only === undefined ? `Delete ${subject}` : "Delete topic"}
       name={only ?? subject}
-      onSubmit={() => deleteAll().finally(refreshQueries)}
+      onSubmit={(closed) => deleteAll(closed).finally(refreshQueries)}
       onClose={onClose}
     >
       <p>

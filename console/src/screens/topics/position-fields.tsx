@@ -1,7 +1,14 @@
 // Form fields that choose partitions and a position in them, for resets and for deleting records.
 
 import { useState } from "preact/hooks";
-import { fromInputTime, SelectField, TextField, timeZone, toInputTime } from "../../kit/index.ts";
+import {
+  fromInputTime,
+  parseRanges,
+  SelectField,
+  TextField,
+  timeZone,
+  toInputTime,
+} from "../../kit/index.ts";
 
 type Kind = "earliest" | "latest" | "time" | "offset" | "shift";
 type Position<K extends Kind> =
@@ -58,22 +65,10 @@ export function usePosition<K extends Kind>(
   return { fields, position: positions[kind] as Position<K> | undefined };
 }
 
-/** Parses `0-3, 7`. Returns undefined if the text is something else. */
-function parseRanges(text: string): number[] | undefined {
-  const numbers: number[] = [];
-  for (const part of text.split(/[\s,]+/).filter(Boolean)) {
-    const [, from, to = from] = /^(\d{1,9})(?:-(\d{1,9}))?$/.exec(part) ?? [];
-    const count = Number(to) - Number(from) + 1;
-    if (!(count > 0 && numbers.length + count <= PARTITIONS_MAX)) return undefined;
-    for (let at = 0; at < count; at++) numbers.push(Number(from) + at);
-  }
-  return numbers;
-}
-
 /** `choice` is empty for all partitions, and undefined if the text is invalid. */
 export function usePartitions() {
   const [text, setText] = useState("");
-  const partitions = parseRanges(text);
+  const partitions = parseRanges(text, PARTITIONS_MAX);
   const field = (
     <TextField
       label="Partitions"

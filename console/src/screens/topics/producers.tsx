@@ -19,7 +19,7 @@ import { ListNotices } from "./list-notices.tsx";
 
 const columns: readonly Column<TopicProducer>[] = [
   {
-    title: "Producer ID",
+    title: "Producer id",
     sort: "producer_id",
     width: 120,
     cell: (row) => row.producer_id,
@@ -62,7 +62,7 @@ export function ProducersTab({ topic }: { readonly topic: string }) {
   const { producers_count: count = 0, open_transactions_count: open = 0 } = list.data ?? {};
   const detail = (
     <>
-      Brokers remember only idempotent and transactional producers, for a day by default.{" "}
+      Nodes remember only idempotent and transactional producers, for a day by default.{" "}
       {open > 0 && (
         <>
           Consumers that read committed records wait for{" "}
