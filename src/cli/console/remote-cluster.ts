@@ -64,7 +64,7 @@ export class RemoteCluster implements Cluster {
     const hasOwn = this.ownLogin !== undefined;
     const offers = (mechanism: string): boolean => this.#mechanisms?.includes(mechanism) ?? true;
     return [
-      ...(!hasOwn && !this.#mechanisms?.length ? ["none" as const] : []),
+      ...(this.#isOpen && this.#settings.openId === undefined ? ["none" as const] : []),
       ...(passwordMechanisms.some(offers) ? ["password" as const] : []),
       ...(hasOwn || offers(TOKEN_MECHANISM) ? ["token" as const] : []),
     ];
@@ -75,7 +75,13 @@ export class RemoteCluster implements Cluster {
   }
 
   get openId(): OpenIdProvider | undefined {
-    return this.#mechanisms?.includes(TOKEN_MECHANISM) ? this.#settings.openId : undefined;
+    const isUsable = this.#isOpen || this.#mechanisms?.includes(TOKEN_MECHANISM) === true;
+    return isUsable ? this.#settings.openId : undefined;
+  }
+
+  /** The cluster isn't known to require a login. */
+  get #isOpen(): boolean {
+    return this.ownLogin === undefined && !this.#mechanisms?.length;
   }
 
   get notice(): string | undefined {
@@ -85,7 +91,7 @@ export class RemoteCluster implements Cluster {
 
   probe(): Promise<void> {
     // A cluster without logins may have been restarted with them since the last probe.
-    const mayHaveChanged = this.#isStale || this.logins.includes("none");
+    const mayHaveChanged = this.#isStale || this.#isOpen;
     this.#probing ??= (mayHaveChanged ? this.#discover() : ping(this.#settings.options))
       .catch((error: unknown) => {
         this.#isStale = true;
@@ -102,13 +108,10 @@ export class RemoteCluster implements Cluster {
       if (this.ownLogin !== undefined) return await this.#logInOwner();
       credentials = { kind: "none" };
     }
-    const { logins, name } = this;
-    if (logins.includes("none")) {
-      return { principal: null, options: this.#visitor, expiresMs: Infinity };
-    }
+    if (this.#isOpen) return await this.#logInVisitor(credentials);
     if (credentials.kind === "password") return await this.#logInWithPassword(credentials);
     if (credentials.kind === "token") return await this.#logInWithToken(credentials);
-    throw unauthorized(`cluster "${name}" requires a login`);
+    throw unauthorized(`cluster "${this.name}" requires a login`);
   }
 
   async #discover(): Promise<void> {
@@ -116,8 +119,19 @@ export class RemoteCluster implements Cluster {
     // A listener that requires a client certificate offers visitors nothing.
     const asksAgain = this.ownLogin === "client certificate" && offered.length > 0;
     this.#mechanisms = asksAgain ? await mechanismsOf(this.#visitor).catch(() => []) : offered;
-    if (this.#isStale && this.logins.includes("none")) this.#settings.onOpen();
+    if (this.#isStale && this.#isOpen) this.#settings.onOpen();
     this.#isStale = false;
+  }
+
+  /** The cluster checks nothing, so with OpenID Connect the provider decides who gets in. */
+  async #logInVisitor(credentials: Credentials): Promise<Login> {
+    if (this.#settings.openId !== undefined) {
+      // Only a token that the console has received from the provider has `current`.
+      const current = credentials.kind === "token" ? credentials.current : undefined;
+      if (current === undefined) throw unauthorized("sign in with OpenID Connect");
+      await current();
+    }
+    return { principal: null, options: this.#visitor, expiresMs: Infinity };
   }
 
   async #logInOwner(): Promise<Login> {

@@ -89,7 +89,8 @@ function warnOfOpenCluster(plan: ConsolePlan, cluster: ClusterPlan, warn: Say): 
   // Host names and OpenID Connect suggest that a proxy passes on other people's requests.
   if (isLoopback(plan.host) && plan.names.length === 0 && plan.openId === undefined) return;
   const access = cluster.isReadOnly ? "read all of its data" : "read, change and delete its data";
-  warn(`warning: ${cluster.name} has no logins, so anyone who can reach this port can ${access}`);
+  const may = plan.openId === undefined ? "can reach this port" : "can sign in at the provider";
+  warn(`warning: ${cluster.name} has no logins, so anyone who ${may} can ${access}`);
 }
 
 async function checkCluster(plan: ConsolePlan, cluster: RemoteCluster, warn: Say): Promise<void> {

@@ -109,8 +109,8 @@ describe("logins", () => {
 
 describe("OpenID Connect", () => {
   async function signIn(url: string, page = "", edit = (callback: string) => callback) {
-    const query = new URLSearchParams({ cluster: brokers, page });
-    await send(`${url}/v3/session`);
+    const [{ name }] = (await send(`${url}/v3/session`)).body.clusters;
+    const query = new URLSearchParams({ cluster: name, page });
     const begun = await send(`${url}/login/openid?${query.toString()}`);
     const callback = (await send(begun.headers.location!)).headers.location!;
     const finished = await send(edit(callback), { headers: cookiesOf(begun) });
@@ -172,6 +172,21 @@ describe("OpenID Connect", () => {
     assert.deepEqual(await topics(cookie), []);
     await until("the token's expiry", async () => (await topics(first)) === 401);
     assert.deepEqual(await topics(cookie), []);
+  });
+
+  it("guards a cluster without logins", async (t) => {
+    await using open = await Gofka.start();
+    const { url, clusters, topics } = await serve(
+      t,
+      `-b ${open.bootstrapServers} ${guarded.withOpenId}`,
+    );
+    assert.deepEqual([(await clusters())[0].logins, await topics()], [["openid"], 401]);
+    const { cookie } = await signIn(url);
+    assert.deepEqual(await topics(cookie), []);
+    // Such a cluster can't verify a token, so only the provider's own response counts.
+    for (const headers of [bearer(provider.lastAccessToken), basic("a", "b")]) {
+      assert.equal(await topics(headers), 401);
+    }
   });
 
   it("logs a visitor's error text on one short line", async (t) => {

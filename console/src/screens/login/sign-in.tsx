@@ -115,7 +115,7 @@ export function SignIn({ cluster, onSignedIn }: Props) {
           <Button kind="primary" href={openIdUrl(cluster)}>
             Sign in with OpenID Connect
           </Button>
-          <p class="sign-in-or dim small">or</p>
+          {method && <p class="sign-in-or dim small">or</p>}
         </>
       )}
       {method && methods.length > 1 && (
