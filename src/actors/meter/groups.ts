@@ -15,7 +15,7 @@ import type { PartitionReading } from "../partition/messages.ts";
 import { partitionRef } from "../partition/messages.ts";
 import { GROUP_CELLS } from "./cells.ts";
 import type { Extent, RemoteOffsets, Place } from "./remote-offsets.ts";
-import type { GroupsReading } from "./messages.ts";
+import type { GroupChoice, GroupsReading } from "./messages.ts";
 
 const AT_ONCE = 100;
 const WITHIN_MS = 10_000;
@@ -42,13 +42,16 @@ export class GroupReader {
     this.#remoteOffsets = remoteOffsets;
   }
 
-  *read(inventory: Inventory): Routine<GroupsReading> {
+  *read(inventory: Inventory, only?: GroupChoice): Routine<GroupsReading> {
+    const named = new Set(only?.groupIds);
+    let othersLeft = only?.othersMax ?? Infinity;
+    const isChosen = ({ groupId }: ListedGroup): boolean => named.has(groupId) || othersLeft-- > 0;
     const groups: ListedGroup[] = [];
     const committed: Committed[] = [];
     for (const [topicId, index] of inventory.coordinators) {
       const ref = groupCoordinatorRef(topicId, index);
       const listed = yield* ask(ref, "listGroups", { states: [], types: [] }, WITHIN_MS);
-      const found = listed.ok ? (listed.value as Listed).groups : [];
+      const found = listed.ok ? (listed.value as Listed).groups.filter(isChosen) : [];
       const first = groups.length;
       groups.push(...found);
       committed.push(...(yield* committedBy(ref, found, first)));

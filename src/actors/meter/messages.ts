@@ -73,5 +73,8 @@ export type MeterProtocol = {
   read: Call<Record<string, never>, WorkerReading>;
   readPartitions: Call<Record<string, never>, PartitionsReading>;
   /** Reads the groups that are coordinated on this worker. */
-  readGroups: Call<Record<string, never>, GroupsReading>;
+  readGroups: Call<{ readonly only?: GroupChoice }, GroupsReading>;
 };
+
+/** These groups, and at most `othersMax` more. */
+export type GroupChoice = { readonly groupIds: readonly string[]; readonly othersMax: number };

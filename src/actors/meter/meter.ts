@@ -21,7 +21,7 @@ import { frontDoorRef } from "../front-door/messages.ts";
 import { transactionLinkRef } from "../transaction-link/messages.ts";
 import { RemoteOffsets } from "./remote-offsets.ts";
 import { extentsHere, GroupReader } from "./groups.ts";
-import type { MeterProtocol, PartitionsReading, WorkerReading } from "./messages.ts";
+import type { GroupChoice, MeterProtocol, PartitionsReading, WorkerReading } from "./messages.ts";
 import { meterKind } from "./messages.ts";
 
 export type MeterSettings = { readonly nodeId: number };
@@ -62,19 +62,20 @@ class Meter implements Handlers<Self> {
    * copy.
    */
   onRead(_: unknown, replyTo: Reply<"read">): void {
-    this.#out.run(this.#answerWorker(replyTo));
+    this.#out.run(this.#answerOne(replyTo, this.#readWorker()));
   }
 
-  *#answerWorker(replyTo: Reply<"read">): Routine<void> {
-    this.#out.reply(replyTo, yield* this.#readWorker());
+  *#answerOne<R>(replyTo: ReplyTo<R>, reading: Routine<R>): Routine<void> {
+    this.#out.reply(replyTo, yield* reading);
   }
 
   onReadPartitions(_: unknown, replyTo: Reply<"readPartitions">): void {
     this.#answer("readPartitions", replyTo, () => this.#readPartitions());
   }
 
-  onReadGroups(_: unknown, replyTo: Reply<"readGroups">): void {
-    this.#answer("readGroups", replyTo, () => this.#readGroups());
+  onReadGroups({ only }: MeterProtocol["readGroups"]["args"], replyTo: Reply<"readGroups">): void {
+    if (only === undefined) this.#answer("readGroups", replyTo, () => this.#readGroups());
+    else this.#out.run(this.#answerOne(replyTo, this.#readGroups(only)));
   }
 
   #answer(kind: Kind, replyTo: ReplyTo<unknown>, read: () => Routine<unknown>): void {
@@ -102,8 +103,8 @@ class Meter implements Handlers<Self> {
     return asked.ok ? asked.value : nothingHere;
   }
 
-  *#readGroups() {
-    return yield* this.#groups.read(yield* this.#readInventory());
+  *#readGroups(only?: GroupChoice) {
+    return yield* this.#groups.read(yield* this.#readInventory(), only);
   }
 
   /** Yields between the slow steps. */

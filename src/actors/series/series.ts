@@ -45,8 +45,8 @@ class Series implements Handlers<Self> {
   readonly #partitions: SeriesTable;
   /** Lag and records read, keyed by group ID. */
   readonly #groups: SeriesTable;
-  /** Offsets at the previous step. */
-  #ends = new Map<string, number>();
+  /** Offsets at the previous step: by topic and partition, and by group. */
+  #ends = new Map<string, number[]>();
   #committed = new Map<string, number>();
   #isReading = false;
 
@@ -79,7 +79,9 @@ class Series implements Handlers<Self> {
     if ((yield* this.#inTurns(this.#partitions.begin(step))) && partitions.ok) {
       yield* this.#inTurns(this.#notePartitions(partitions.value), STEPS_UNSEEN);
     }
-    const groups = yield* ask(meter, "readGroups", {}, READ_WITHIN_MS);
+    // Reading 10,000 groups would allocate enough to cause a full garbage collection in each step.
+    const only = { groupIds: [...this.#groups.keys()], othersMax: this.#groups.freeRows };
+    const groups = yield* ask(meter, "readGroups", { only }, READ_WITHIN_MS);
     if ((yield* this.#inTurns(this.#groups.begin(step))) && groups.ok) {
       yield* this.#inTurns(this.#noteGroups(groups.value), STEPS_UNSEEN);
     }
@@ -106,20 +108,21 @@ class Series implements Handlers<Self> {
   /** Records the partitions that are led here. */
   *#notePartitions({ topics, cells }: PartitionsReading): Generator<undefined, void> {
     const numbers = numbersOf(cells);
-    const ends = new Map<string, number>();
+    const ends = new Map<string, number[]>();
     const total = { bytes: 0, records: 0 };
     // Reserve the row before the partitions fill the table.
     if (numbers.length > 0) this.#partitions.note(TOTAL, NaN, NaN);
     for (let row = 0; row < numbers.length; row += PARTITION_CELLS) {
       if (numbers[row + partitionCell.isLeader] !== 1) continue;
       const topic = topics[numbers[row + partitionCell.topic]!]!;
-      const key = `${numbers[row + partitionCell.partition]}/${topic}`;
+      const partition = numbers[row + partitionCell.partition]!;
       const end = numbers[row + partitionCell.logEndOffset]!;
-      const before = this.#ends.get(key);
+      const before = this.#ends.get(topic)?.[partition];
       const records = before === undefined ? NaN : Math.max(end - before, 0);
       const bytes = numbers[row + partitionCell.sizeBytes]!;
-      this.#partitions.note(key, bytes, records);
-      ends.set(key, end);
+      this.#partitions.note(`${partition}/${topic}`, bytes, records);
+      if (!ends.has(topic)) ends.set(topic, []);
+      ends.get(topic)![partition] = end;
       if (!isInternalTopic(topic)) {
         total.bytes += bytes;
         total.records += records || 0;

@@ -65,6 +65,10 @@ export class SeriesTable {
     return this.#rows.size;
   }
 
+  get freeRows(): number {
+    return this.#rowsMax - this.#rows.size;
+  }
+
   /** Returns the end time of the last readable step. */
   untilMs(span: Span): number {
     return (this.#lastOf(span) + 1) * spans[span].stepMs;

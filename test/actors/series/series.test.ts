@@ -40,6 +40,9 @@ test("records sizes, rates and lag by topic and by group", () => {
       ] as never),
     });
     harness.advance(0);
+    assert.deepEqual(harness.unanswered("readGroups")[0]!.args, {
+      only: step === 1 ? { groupIds: [], othersMax: 1_200 } : { groupIds: ["billing"], othersMax: 1_199 },
+    });
     harness.answer("readGroups", {
       groups: [{ groupId: "billing" }],
       topics: ["orders"],
