@@ -9,9 +9,11 @@ import {
   ClientError,
   Kafka,
 } from "../../clients/node/src/index.ts";
+import { KafkaAdmin } from "../../clients/node/src/admin/kafka-admin.ts";
 import { Gofka } from "../../src/library/index.ts";
 import type { Loaded, Source } from "../../src/rest/catalog/facts.ts";
 import { Facts } from "../../src/rest/catalog/facts.ts";
+import { until } from "../support/kafka-client.ts";
 import { openCluster, serveApi, serveNode } from "./served-api.ts";
 
 /** Facts about a cluster whose responses the test can hold back. Each value is its own weight. */
@@ -117,6 +119,21 @@ it("lists topics and groups although the cache is cleared during the request", a
   for (const path of ["/topic-summaries", "/group-summaries"]) {
     assert.equal((await api.call("GET", path)).body.data.length, 1, path);
   }
+});
+
+it("serves a large cluster's cached list while a broker is busy, but not once it's away", async (t) => {
+  const api = await serveNode();
+  t.after(() => api.close());
+  await api.call("POST", "/topics", { topic_name: "wide", partitions_count: 1_001 });
+  await api.call("GET", "/topics");
+  const answer = Promise.withResolvers<never>();
+  const check = t.mock.method(KafkaAdmin.prototype, "describeCluster", () => answer.promise);
+  await until("a check that hangs", async () => {
+    assert.equal((await api.call("GET", "/topics")).status, 200);
+    return check.mock.callCount() > 0;
+  });
+  answer.reject(new ClientError("unknown", "timeout", "no answer"));
+  assert.equal((await api.call("GET", "/topics")).status, 503);
 });
 
 it("shows a write in the cached list of a large cluster at once", async (t) => {

@@ -3,7 +3,7 @@
 
 import type { DescribedTopic, KafkaAdmin, ListedGroup } from "../../../clients/node/src/index.ts";
 import { ClientError } from "../../../clients/node/src/index.ts";
-import { monotonicMs } from "../../../protocol/src/base/timers.ts";
+import { monotonicMs, pause } from "../../../protocol/src/base/timers.ts";
 import type { Loaded, Source } from "./facts.ts";
 import { Facts } from "./facts.ts";
 import type { GroupLag } from "./group-facts.ts";
@@ -17,7 +17,11 @@ const SLICE_WEIGHT = 1_000;
 const GROUP_WEIGHT = 5;
 /** Weight of all catalogs on this thread. A unit takes about 100 bytes. */
 const THREAD_WEIGHT_MAX = 1_500_000;
-const REACHABLE_FOR_MS = 1_000;
+/** The cluster is checked at most this often. */
+const CHECK_EVERY_MS = 1_000;
+/** A list waits `CHECK_WAIT_MS` for a check, or to its end if it has lasted `CHECK_SLOW_MS`. */
+const CHECK_WAIT_MS = 25;
+const CHECK_SLOW_MS = 3_000;
 /** Requests share a load, so a cluster that hangs holds them all up for this long. */
 const TIMEOUT_MS = 10_000;
 
@@ -35,7 +39,7 @@ export class Catalog {
   /** State by transactional id. */
   readonly transactions: Facts<string>;
   readonly #admin: KafkaAdmin;
-  #reachable = { checkedMs: -Infinity, check: Promise.resolve<unknown>(null) };
+  readonly #check = { startMs: -Infinity, isOver: true, hasFailed: false, done: Promise.resolve() };
   readonly #derived = new Map<unknown, { readonly versions: string; readonly value: unknown }>();
   #isClosed = false;
 
@@ -135,12 +139,21 @@ export class Catalog {
     return { base, load };
   }
 
+  /** A busy broker doesn't delay cached lists, but a broker that is away fails them. */
   async #checkReachable(): Promise<void> {
     this.#use();
-    if (monotonicMs() - this.#reachable.checkedMs > REACHABLE_FOR_MS) {
-      this.#reachable = { checkedMs: monotonicMs(), check: this.#admin.describeCluster() };
+    const check = this.#check;
+    if (check.isOver && monotonicMs() - check.startMs > CHECK_EVERY_MS) {
+      check.startMs = monotonicMs();
+      check.isOver = false;
+      check.done = this.#admin.describeCluster().then(() => {});
+      void Promise.allSettled([check.done]).then(([{ status }]) => {
+        check.isOver = true;
+        check.hasFailed = status === "rejected";
+      });
     }
-    await this.#reachable.check;
+    const isInDoubt = check.hasFailed || monotonicMs() - check.startMs > CHECK_SLOW_MS;
+    await (isInDoubt ? check.done : Promise.race([check.done, pause(CHECK_WAIT_MS)]));
   }
 
   /** Precedes each request. Empties the least recently used catalogs if memory is short. */

@@ -46,7 +46,7 @@ const SMALL_WEIGHT_MAX = 1_000;
 const RESTS_MAX = 4;
 /** Longest wait for figures that a list can do without, on a small and on a large cluster. */
 const SMALL_WAIT_MS = 3_000;
-const LARGE_WAIT_MS = 100;
+const LARGE_WAIT_MS = 60;
 const SORTED_WAIT_MS = 20_000;
 const PAGE_KEYS_MAX = 500;
 const PAGE_REST_MS = 12;

@@ -1,10 +1,10 @@
-// A group's lag over time. A Gofka node records it. For other clusters, the page collects samples
-// while it's open.
+// A group's lag over time. A Gofka node records it for its first 1,200 groups. For other groups and
+// clusters, the page collects samples while it's open.
 
 import { useMemo, useRef } from "preact/hooks";
 import type { GroupDetails } from "../../api/operations.ts";
 import { Chart, cluster, Panel } from "../../kit/index.ts";
-import { SeriesChart } from "../history/series-chart.tsx";
+import { SeriesChart, useSeries } from "../history/series-chart.tsx";
 
 export type Samples = {
   readonly times: readonly number[];
@@ -42,8 +42,9 @@ export function trendOf({ times, lags }: Samples): number | undefined {
 
 export function LagHistory({ id, samples }: { readonly id: string; readonly samples: Samples }) {
   const series = useMemo(() => [{ name: "Records behind", values: samples.lags }], [samples]);
-  if (cluster.value.is_gofka)
-    return <SeriesChart title="Lag" of={{ consumer_group_id: id }} show="lag" />;
+  const group = cluster.value.is_gofka ? { consumer_group_id: id } : null;
+  const isUnrecorded = useSeries(group).data?.lag.length === 0;
+  if (group !== null && !isUnrecorded) return <SeriesChart title="Lag" of={group} show="lag" />;
   return (
     <Panel title="Lag" note="since you opened this page">
       <Chart label="Records behind" times={samples.times} series={series} height={140} />
