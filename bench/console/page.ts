@@ -11,7 +11,9 @@ import { shopRecord } from "../../console/test/shop.ts";
 import { startLargeCluster, topicOf, TOPICS } from "./large-cluster.ts";
 
 const SLOWDOWN = 4;
-const VIEWS = 3;
+const VIEWS = 7;
+/** Time for a new tab's process to start, which would compete with the page for the cores. */
+const TAB_START_MS = 700;
 const SCROLLED_FRAMES = 240;
 const TAIL_TOPIC = "live-tail";
 const TAIL_PER_SECOND = 5_000;
@@ -33,6 +35,7 @@ const median = (values: readonly number[]): number =>
 async function firstView(browser: Browser, url: string, selector: string, rate: number) {
   await using page = await browser.newPage({ viewport: { width: 1440, height: 900 } });
   const devTools = await page.context().newCDPSession(page);
+  await sleep(TAB_START_MS);
   await devTools.send("Emulation.setCPUThrottlingRate", { rate });
   await devTools.send("Performance.enable", { timeDomain: "threadTicks" });
   await page.addInitScript(`globalThis.firstView = new Promise((done) => {
