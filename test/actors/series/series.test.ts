@@ -41,7 +41,10 @@ test("records sizes, rates and lag by topic and by group", () => {
     });
     harness.advance(0);
     assert.deepEqual(harness.unanswered("readGroups")[0]!.args, {
-      only: step === 1 ? { groupIds: [], othersMax: 1_200 } : { groupIds: ["billing"], othersMax: 1_199 },
+      only:
+        step === 1
+          ? { groupIds: [], othersMax: 1_200 }
+          : { groupIds: ["billing"], othersMax: 1_199 },
     });
     harness.answer("readGroups", {
       groups: [{ groupId: "billing" }],
