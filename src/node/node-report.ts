@@ -54,7 +54,7 @@ export type NodeReport = {
 type Nothing = Record<string, never>;
 export type ReportRequests = HealthRequests & {
   read: Call<Nothing, WorkerReport>;
-  readGroups: MeterProtocol["readGroups"];
+  readGroups: Call<Nothing, MeterProtocol["readGroups"]["reply"]>;
   readMetadata: Call<Nothing, MetadataReport>;
 };
 
