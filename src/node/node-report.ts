@@ -7,7 +7,7 @@ import type { Outcome } from "../../protocol/src/base/outcome.ts";
 import { success } from "../../protocol/src/base/outcome.ts";
 import type { ControllerReading } from "../actors/controller/messages.ts";
 import { controllerRef } from "../actors/controller/messages.ts";
-import type { GroupsReading, MeterProtocol, WorkerReading } from "../actors/meter/messages.ts";
+import type { GroupsReading, WorkerReading } from "../actors/meter/messages.ts";
 import { meterRef } from "../actors/meter/messages.ts";
 import type { RaftReading } from "../actors/raft-node/messages.ts";
 import { raftNodeRef } from "../actors/raft-node/messages.ts";
@@ -54,7 +54,7 @@ export type NodeReport = {
 type Nothing = Record<string, never>;
 export type ReportRequests = HealthRequests & {
   read: Call<Nothing, WorkerReport>;
-  readGroups: Call<Nothing, MeterProtocol["readGroups"]["reply"]>;
+  readGroups: Call<Nothing, GroupsReading>;
   readMetadata: Call<Nothing, MetadataReport>;
 };
 

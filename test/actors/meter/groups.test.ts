@@ -7,7 +7,7 @@ import { GroupReader } from "../../../src/actors/meter/groups.ts";
 import type { GroupChoice } from "../../../src/actors/meter/messages.ts";
 import type { RemoteOffsets } from "../../../src/actors/meter/remote-offsets.ts";
 
-/** The coordinator lists four groups. Every other question gets an empty answer. */
+/** The coordinator lists four groups. Every other question finds nothing. */
 function groupsRead(only?: GroupChoice): readonly string[] {
   const remote = {
     *of() {
@@ -19,7 +19,10 @@ function groupsRead(only?: GroupChoice): readonly string[] {
   reading.next();
   const groups = ["a", "b", "c", "d"].map((groupId) => ({ groupId }));
   let step = reading.next({ ok: true, value: { groups } } as never);
-  while (step.done !== true) step = reading.next([] as never);
+  while (step.done !== true) {
+    const answer = step.value.effect === "all" ? { ok: true, value: [] } : { ok: false };
+    step = reading.next(answer as never);
+  }
   return step.value.groups.map(({ groupId }) => groupId);
 }
 
