@@ -362,7 +362,14 @@ describe("a clone that another project installs", () => {
   it("is built when it's installed as a dependency, but not by its own npm install", (t) => {
     const clone = mkdtempSync(join(tmpdir(), "gofka-clone-"));
     t.after(() => rmSync(clone, { recursive: true }));
-    const buildFiles = ["tools", "package.json", "tsconfig.json", "tsconfig.build.json"];
+    const buildFiles = [
+      "tools",
+      "console/bundle.ts",
+      "console/tsconfig.json",
+      "package.json",
+      "tsconfig.json",
+      "tsconfig.build.json",
+    ];
     for (const name of [...products.map(({ source }) => source), ...buildFiles]) {
       cpSync(join(root, name), join(clone, name), { recursive: true });
     }

@@ -33,7 +33,7 @@ function isCompiled(): boolean {
     products.map(({ source }) => `${source}/**`),
     { cwd: root },
   );
-  const all = [...sources, "package.json", "tools/build.ts"];
+  const all = [...sources, "package.json", "tools/build.ts", "console/bundle.ts"];
   const changedMs = Math.max(...all.map((path) => statSync(join(root, path)).mtimeMs));
   return changedMs < statSync(made).mtimeMs;
 }
