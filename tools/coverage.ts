@@ -5,7 +5,7 @@
 // runner adds that up (coverage-sum.ts). Files that no test loads count as uncovered.
 
 import { spawnSync } from "node:child_process";
-import { mkdtempSync, readFileSync, rmSync } from "node:fs";
+import { chmodSync, mkdirSync, mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { stripTypeScriptTypes } from "node:module";
 import { tmpdir } from "node:os";
 import { join, relative } from "node:path";
@@ -55,6 +55,10 @@ const readers = /^test\/(?:bench\/|[^/]+$)/;
 
 function coverNode(): { readonly passed: boolean; readonly files: readonly FileLines[] } {
   const written = join(scratch, "written");
+  // Some tests run a node as another user, and Node complains on stderr if it can't write here.
+  mkdirSync(written);
+  chmodSync(scratch, 0o711);
+  chmodSync(written, 0o1733);
   const passes = (words: readonly string[], what: string): boolean => {
     const startedMs = performance.now();
     // V8 doesn't count all functions that are loaded from a compile cache.
