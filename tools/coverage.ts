@@ -10,10 +10,12 @@ import { stripTypeScriptTypes } from "node:module";
 import { tmpdir } from "node:os";
 import { join, relative } from "node:path";
 import type { FileLines } from "./coverage-reporter.ts";
-import { isSource, products, repositoryFiles, within } from "./products.ts";
+import { products, repositoryFiles, within } from "./products.ts";
 import { pythonClient, pythonForTests } from "./python.ts";
 
 const minimumPercent = 70;
+/** The console runs in a browser, where Node can't measure it. */
+const measured = products.filter(({ folder }) => folder !== "console");
 const root = join(import.meta.dirname, "..");
 const scratch = mkdtempSync(join(tmpdir(), "gofka-coverage-"));
 
@@ -35,7 +37,7 @@ function hasCode(source: string): boolean {
 function unloaded(loaded: readonly FileLines[]): FileLines[] {
   const known = new Set(loaded.map(({ path }) => path));
   return repositoryFiles(root)
-    .filter((path) => isSource(path) && !within(path, "console")) // The console runs in a browser.
+    .filter((path) => measured.some(({ source }) => within(path, source)))
     .map((path) => join(root, path))
     .filter((path) => !known.has(path))
     .map((path) => ({ path, source: readFileSync(path, "utf8") }))
@@ -84,7 +86,7 @@ function coverNode(): { readonly passed: boolean; readonly files: readonly FileL
     "node",
     [
       ...["--test", "--experimental-test-coverage"],
-      ...products.map(({ source }) => `--test-coverage-include=${source}/**`),
+      ...measured.map(({ source }) => `--test-coverage-include=${source}/**`),
       ...["--test-reporter=./tools/coverage-reporter.ts", `--test-reporter-destination=${sum}`],
       "tools/coverage-sum.ts",
     ],
@@ -149,7 +151,7 @@ try {
   const node = coverNode();
   const python = pythonForTests();
   const client = python === undefined ? undefined : coverPython(python);
-  const totals = products.map(({ source }) =>
+  const totals = measured.map(({ source }) =>
     report(
       source,
       node.files.filter(({ path }) => within(relative(root, path).replaceAll("\\", "/"), source)),
