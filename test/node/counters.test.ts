@@ -91,7 +91,7 @@ describe("a node", () => {
     await client.createTopic("small", 1, { "max.message.bytes": "100" });
     const [delivery] = await client.deliver("small", 0, ["x".repeat(200)]);
     assert.equal(delivery!.kind, "refused");
-    const unknownMember = { groupId: "nobody", generationId: 1, memberId: "me" };
+    const unknownMember = { groupId: "unknown", generationId: 1, memberId: "me" };
     const { errorCode } = await client.ask(heartbeatApi, unknownMember);
     await client.waitForRecords("small", 0, 0, 200);
 
